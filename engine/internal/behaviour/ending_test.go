@@ -223,10 +223,10 @@ func TestAnAmendedRowIsCountedForOpenCases(t *testing.T) {
 	// After 30 hours the step is late, but would not have been with the 36 that the first table allows.
 	c.now = opened.AddDate(0, 0, 3).Add(7 * time.Hour)
 	c.do("chi", "examine", engine.Command{})
-	runs := recountUnder(c.City, testcity.Replaced(beesFile, "version: 1", "version: 3"))
-	want := casefile.RecountedRun{Timer: sla.Step, State: "examine", WasLate: true}
+	runs := whatIfUnder(c.City, testcity.Replaced(beesFile, "version: 1", "version: 3"))
+	want := casefile.WhatIfRun{Timer: sla.Step, State: "examine", WasLate: true}
 	if !slices.Contains(runs, want) {
-		t.Errorf("Recount under the first table = %+v, want among them %+v", runs, want)
+		t.Errorf("WhatIf under the first table = %+v, want among them %+v", runs, want)
 	}
 	c.CheckAudit()
 }

@@ -17,8 +17,8 @@ type oneCalendar struct{ only *calendar.Calendar }
 func (c oneCalendar) CalendarAt(time.Time) *calendar.Calendar { return c.only }
 func (c oneCalendar) Calendar(string) *calendar.Calendar      { return c.only }
 
-// recountUnder recounts all cases of the ward under the time limits of a procedure file, as the audit does.
-func recountUnder(c *City, file string) (all []casefile.RecountedRun) {
+// whatIfUnder counts all cases of the ward under the time limits of a procedure file, as the audit does.
+func whatIfUnder(c *City, file string) (all []casefile.WhatIfRun) {
 	c.T.Helper()
 	machine, _, faults := source.Procedure("other.yaml", []byte(file), ProcedureFile)
 	Must(c.T, faults.Err())
@@ -29,7 +29,7 @@ func recountUnder(c *City, file string) (all []casefile.RecountedRun) {
 
 	for _, row := range c.Rows("ward") {
 		entries := c.Entries("ward", row.ID)
-		runs, err := casefile.Recount(casefile.Premises{Machine: machine}, oneCalendar{cal}, row, entries, now)
+		runs, err := casefile.WhatIf(casefile.Premises{Machine: machine}, oneCalendar{cal}, row, entries, now)
 		Must(c.T, err)
 		all = append(all, runs...)
 	}
@@ -37,7 +37,7 @@ func recountUnder(c *City, file string) (all []casefile.RecountedRun) {
 }
 
 // countLateRuns counts, by timer and state, the runs that were late and those that would have been.
-func countLateRuns(runs []casefile.RecountedRun) (were, wouldBe map[string]int) {
+func countLateRuns(runs []casefile.WhatIfRun) (were, wouldBe map[string]int) {
 	were = map[string]int{}
 	wouldBe = map[string]int{}
 	for _, run := range runs {
@@ -53,7 +53,7 @@ func countLateRuns(runs []casefile.RecountedRun) (were, wouldBe map[string]int) 
 }
 
 // What would have been late is what is late in a city that runs the other version, if people do the same there.
-func TestARecountAgreesWithRunningTheOtherVersion(t *testing.T) {
+func TestAWhatIfAgreesWithRunningTheOtherVersion(t *testing.T) {
 	first := ProcedureTexts["permit"]
 	second := Replaced(first,
 		"within: 5 working days,", "within: [{when: data.size > 4, within: 2 working days}, 8 working days],")
@@ -64,14 +64,14 @@ func TestARecountAgreesWithRunningTheOtherVersion(t *testing.T) {
 		a, b := CityRunning(t, first), CityRunning(t, second)
 		a.WorkAtRandom(seed, 150)
 		b.WorkAtRandom(seed, 150)
-		lateInFirst, underSecond := countLateRuns(recountUnder(a, second))
-		lateInSecond, underFirst := countLateRuns(recountUnder(b, first))
+		lateInFirst, underSecond := countLateRuns(whatIfUnder(a, second))
+		lateInSecond, underFirst := countLateRuns(whatIfUnder(b, first))
 
 		if !maps.Equal(underSecond, lateInSecond) {
-			t.Errorf("seed %d: Recount under the second version finds %v late, want %v", seed, underSecond, lateInSecond)
+			t.Errorf("seed %d: WhatIf under the second version finds %v late, want %v", seed, underSecond, lateInSecond)
 		}
 		if !maps.Equal(underFirst, lateInFirst) {
-			t.Errorf("seed %d: Recount under the first version finds %v late, want %v", seed, underFirst, lateInFirst)
+			t.Errorf("seed %d: WhatIf under the first version finds %v late, want %v", seed, underFirst, lateInFirst)
 		}
 		if maps.Equal(lateInFirst, lateInSecond) {
 			t.Errorf("seed %d: both versions have %v late, want a difference", seed, lateInFirst)

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Premises are the assumptions of a what-if [Recount]. A zero field keeps what the journal records.
+// Premises are the assumptions of a [WhatIf]. A zero field keeps what the journal records.
 type Premises struct {
 	// Machine is the version whose limits apply. States and timers are matched by name, after the maps of the
 	// case's migrations.
@@ -24,22 +24,22 @@ type Premises struct {
 	Without []int64
 }
 
-// RecountedRun is one visit of a case, or one run of a declared timer, counted under other premises.
-type RecountedRun struct {
+// WhatIfRun is one visit of a case, or one run of a declared timer, counted under other premises.
+type WhatIfRun struct {
 	// Timer is a declared timer's name or sla.Step. State is the state of a visit.
 	Timer, State string
 	// WasLate is what the case's timer says, and WouldBeLate what the premises give.
 	WasLate, WouldBeLate bool
 }
 
-// Recount recomputes the timer runs of a journal that were not undone, in the order in which they started, and then
+// WhatIf recomputes the timer runs of a journal that were not undone, in the order in which they started, and then
 // those of p.Timers. It takes the times of starts, pauses, extensions and ends from the journal. A run that has not
 // ended is counted until now. c is the case that the entries give.
 //
 // It fails if [Apply] rejects an entry, if the calendar of a run is missing, or if that calendar rejects the input of a
 // count. A limit that ends beyond the calendar is no error, and has no due date.
-func Recount(p Premises, calendars Calendars, c *Case, entries []Entry, now time.Time) ([]RecountedRun, error) {
-	counter := recounter{decider: decider{env: env{m: p.Machine, c: new(Case)}}, Premises: p}
+func WhatIf(p Premises, calendars Calendars, c *Case, entries []Entry, now time.Time) ([]WhatIfRun, error) {
+	counter := whatIfCounter{decider: decider{env: env{m: p.Machine, c: new(Case)}}, Premises: p}
 	if err := counter.readJournal(entries); err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func Recount(p Premises, calendars Calendars, c *Case, entries []Entry, now time
 	// The runs as they really went tell what the premises have changed.
 	actual := &counter
 	if len(p.Without) > 0 {
-		actual = &recounter{decider: decider{env: env{c: new(Case)}}}
+		actual = &whatIfCounter{decider: decider{env: env{c: new(Case)}}}
 		if err := actual.readJournal(entries); err != nil {
 			return nil, err
 		}
@@ -57,7 +57,7 @@ func Recount(p Premises, calendars Calendars, c *Case, entries []Entry, now time
 		counter.runOverVisits(i)
 	}
 
-	all := make([]RecountedRun, len(counter.runs))
+	all := make([]WhatIfRun, len(counter.runs))
 	for i, run := range counter.runs {
 		counter.actualCalendar = calendars.Calendar(run.calendar)
 		if counter.actualCalendar == nil {
@@ -73,14 +73,14 @@ func Recount(p Premises, calendars Calendars, c *Case, entries []Entry, now time
 		if err := counter.judge(run, cmp.Or(run.end, now)); err != nil {
 			return nil, err
 		}
-		all[i] = run.RecountedRun
+		all[i] = run.WhatIfRun
 	}
 	return all, nil
 }
 
-// recounter applies a journal entry by entry, and collects the runs of its timers. Its machine, if any, is the
+// whatIfCounter applies a journal entry by entry, and collects the runs of its timers. Its machine, if any, is the
 // tried version: the one whose limits apply instead of the recorded ones.
-type recounter struct {
+type whatIfCounter struct {
 	decider
 	Premises
 	runs       []*recordedRun // in the order in which they started
@@ -90,16 +90,16 @@ type recounter struct {
 }
 
 // readJournal collects the runs of a journal.
-func (r *recounter) readJournal(entries []Entry) error {
+func (w *whatIfCounter) readJournal(entries []Entry) error {
 	// The migrations come first, because a later one may rename the state of an earlier visit.
 	for i := range entries {
 		if e := &entries[i]; e.Migration != nil {
-			r.migrations = append(r.migrations, e)
+			w.migrations = append(w.migrations, e)
 		}
 	}
 
 	for i := range entries {
-		if err := r.step(&entries[i]); err != nil {
+		if err := w.step(&entries[i]); err != nil {
 			return err
 		}
 	}
@@ -107,23 +107,23 @@ func (r *recounter) readJournal(entries []Entry) error {
 }
 
 // stateEntered returns the name that the tried version has for the state which an entry enters.
-func (r *recounter) stateEntered(e *Entry) string {
+func (w *whatIfCounter) stateEntered(e *Entry) string {
 	// Without a migration, nothing records that two versions name a state differently.
-	if r.Machine == nil || len(r.migrations) == 0 {
+	if w.Machine == nil || len(w.migrations) == 0 {
 		return e.To
 	}
-	split := r.migrationsBeforeTried()
+	split := w.migrationsBeforeTried()
 	name := e.To
 
 	// An entry from before the tried version needs the renames up to that version.
-	for _, migration := range r.migrations[:split] {
+	for _, migration := range w.migrations[:split] {
 		if migration.Seq > e.Seq {
 			name = migration.Migration.States.Rename(name)
 		}
 	}
 
 	// An entry from after it needs the renames since then undone, the latest first.
-	for _, migration := range slices.Backward(r.migrations[split:]) {
+	for _, migration := range slices.Backward(w.migrations[split:]) {
 		if migration.Seq < e.Seq {
 			name = migration.Migration.States.former(name)
 		}
@@ -133,23 +133,23 @@ func (r *recounter) stateEntered(e *Entry) string {
 
 // migrationsBeforeTried returns how many of the case's migrations precede the tried version. A version that the case
 // never left is taken to have the latest names, unless it is older than the first version of the case.
-func (r *recounter) migrationsBeforeTried() int {
-	leavesTried := func(e *Entry) bool { return e.Migration.From == r.m.Version }
-	if index := slices.IndexFunc(r.migrations, leavesTried); index >= 0 {
+func (w *whatIfCounter) migrationsBeforeTried() int {
+	leavesTried := func(e *Entry) bool { return e.Migration.From == w.m.Version }
+	if index := slices.IndexFunc(w.migrations, leavesTried); index >= 0 {
 		return index
 	}
 
-	firstVersion := r.migrations[0].Migration.From
-	lastVersion := r.migrations[len(r.migrations)-1].Migration.Version
-	if r.m.Version < firstVersion && r.m.Version != lastVersion {
+	firstVersion := w.migrations[0].Migration.From
+	lastVersion := w.migrations[len(w.migrations)-1].Migration.Version
+	if w.m.Version < firstVersion && w.m.Version != lastVersion {
 		return 0
 	}
-	return len(r.migrations)
+	return len(w.migrations)
 }
 
 // recordedRun is what a journal records about one run of a timer.
 type recordedRun struct {
-	RecountedRun
+	WhatIfRun
 	seq      int64     // the entry that started it
 	timer    sla.Timer // as it was last
 	calendar string    // the version under which it was last counted
@@ -189,11 +189,11 @@ type extension struct {
 }
 
 // run returns the record of a timer's current run. It returns nil if there is none, or if t is nil.
-func (r *recounter) run(t *sla.Timer) *recordedRun {
+func (w *whatIfCounter) run(t *sla.Timer) *recordedRun {
 	if t == nil {
 		return nil
 	}
-	for _, run := range slices.Backward(r.runs) {
+	for _, run := range slices.Backward(w.runs) {
 		if run.Timer == t.Name && run.timer.Run == t.Run {
 			return run
 		}
@@ -202,33 +202,33 @@ func (r *recounter) run(t *sla.Timer) *recordedRun {
 }
 
 // step notes what an entry does to the runs, and applies it to the case.
-func (r *recounter) step(e *Entry) error {
-	e = r.withoutIgnoredEffects(e)
+func (w *whatIfCounter) step(e *Entry) error {
+	e = w.withoutIgnoredEffects(e)
 	for i := range e.TimerChanges {
-		r.noteChange(e, &e.TimerChanges[i])
+		w.noteChange(e, &e.TimerChanges[i])
 	}
 	if e.Kind == Stayed || e.Kind == Suspended {
-		if visit := r.run(&r.c.Visit); visit != nil {
+		if visit := w.run(&w.c.Visit); visit != nil {
 			visit.stays = append(visit.stays, e)
 		}
 	}
 
 	// A take-back or a reopening cancels the runs and extensions of every entry from TakesBack on.
 	if e.Kind == TakenBack || e.Kind == Reopened {
-		r.drop(func(seq int64) bool { return seq >= e.TakesBack })
+		w.drop(func(seq int64) bool { return seq >= e.TakesBack })
 	}
 
-	if err := Apply(r.c, e); err != nil {
+	if err := Apply(w.c, e); err != nil {
 		return err
 	}
-	r.updateCurrentRuns()
+	w.updateCurrentRuns()
 	return nil
 }
 
 // withoutIgnoredEffects returns the entry, or a copy of it that lacks the effects of the corrections in
 // Premises.Without.
-func (r *recounter) withoutIgnoredEffects(e *Entry) *Entry {
-	if slices.Contains(r.Without, e.Seq) {
+func (w *whatIfCounter) withoutIgnoredEffects(e *Entry) *Entry {
+	if slices.Contains(w.Without, e.Seq) {
 		e = new(*e)
 		e.Data = nil
 		e.Place = "" // so the case keeps its classes
@@ -236,17 +236,17 @@ func (r *recounter) withoutIgnoredEffects(e *Entry) *Entry {
 	}
 
 	// A migration only repeats the limit of a finished timer, which an ignored entry may have set.
-	if e.Kind == Migrated && len(r.Without) > 0 {
+	if e.Kind == Migrated && len(w.Without) > 0 {
 		e = new(*e)
-		e.TimerChanges = slices.DeleteFunc(slices.Clone(e.TimerChanges), r.isOfFinishedTimer)
+		e.TimerChanges = slices.DeleteFunc(slices.Clone(e.TimerChanges), w.isOfFinishedTimer)
 	}
 	return e
 }
 
 // updateCurrentRuns copies each timer of the case into the record of its current run.
-func (r *recounter) updateCurrentRuns() {
-	for _, timer := range append([]sla.Timer{r.c.Visit}, r.c.Timers...) {
-		run := r.run(&timer)
+func (w *whatIfCounter) updateCurrentRuns() {
+	for _, timer := range append([]sla.Timer{w.c.Visit}, w.c.Timers...) {
+		run := w.run(&timer)
 		if run == nil {
 			continue
 		}
@@ -255,42 +255,42 @@ func (r *recounter) updateCurrentRuns() {
 		run.timer.Pauses = slices.Clone(timer.Pauses) // the case reuses its slice for the next run
 		run.end = timer.Stopped
 		if timer.Active {
-			run.calendar = r.c.Calendar
-			run.date = r.c.Value(timer.Limit.Until)
+			run.calendar = w.c.Calendar
+			run.date = w.c.Value(timer.Limit.Until)
 		}
 	}
 }
 
 // noteChange notes a change of a timer that has not been applied yet.
-func (r *recounter) noteChange(e *Entry, change *sla.Change) {
-	timer := r.c.Timer(change.Timer)
+func (w *whatIfCounter) noteChange(e *Entry, change *sla.Change) {
+	timer := w.c.Timer(change.Timer)
 	if e.Opening != nil {
 		// The case has no timers yet, but the opening may change one that it has just inherited.
 		timer = e.Opening.Predecessor.timer(change.Timer)
 	}
-	run := r.run(timer)
+	run := w.run(timer)
 
 	switch change.Kind {
 	case sla.Start:
-		r.noteStart(e, change, run)
+		w.noteStart(e, change, run)
 	case sla.Inherit:
-		r.inherit(e, change)
+		w.inherit(e, change)
 	case sla.Recount:
-		r.noteRecount(e, change)
+		w.noteRecount(e, change)
 	case sla.Backdate: // it counts even a stopped run under the calendar of its own time
 		if run != nil && !change.Due.Equal(change.OldDue) {
 			run.calendar = e.Calendar
 		}
 	default:
 		if run != nil { // a period has no run here, nor has an inherited timer that had stopped; see inherit
-			r.noteNewLimit(e, change, run)
+			w.noteNewLimit(e, change, run)
 		}
 	}
 }
 
 // noteStart adds the run that a change starts, and ends the timer's previous run, which may be nil.
-func (r *recounter) noteStart(e *Entry, change *sla.Change, previous *recordedRun) {
-	if change.IsPeriod { // it makes nobody late, so it needs no recount
+func (w *whatIfCounter) noteStart(e *Entry, change *sla.Change, previous *recordedRun) {
+	if change.IsPeriod { // it makes nobody late, so it needs no what-if
 		return
 	}
 
@@ -303,27 +303,27 @@ func (r *recounter) noteStart(e *Entry, change *sla.Change, previous *recordedRu
 	run := &recordedRun{seq: e.Seq, timer: sla.Timer{Run: change.Run}, calendar: e.Calendar}
 	run.Timer = change.Timer
 	if run.Timer == sla.Step {
-		run.State = r.stateEntered(e)
+		run.State = w.stateEntered(e)
 		run.isWait = e.Wait != ""
 	}
-	r.runs = append(r.runs, run)
-	r.choose(run, e, change.Limit)
+	w.runs = append(w.runs, run)
+	w.choose(run, e, change.Limit)
 
 	// A guard reads the case as it stands at this entry, which runOverVisits no longer has. So choose here the limit
 	// that each of its timers would get if it started with this run.
-	for _, declared := range r.Timers {
-		r.setFacts(e, e.To, e.EffectiveAt())
+	for _, declared := range w.Timers {
+		w.setFacts(e, e.To, e.EffectiveAt())
 		// The limit is zero, and so without a due date, if a guard cannot be evaluated.
-		_, limit, _ := r.chooseLimit(&declared.Within)
+		_, limit, _ := w.chooseLimit(&declared.Within)
 		run.timerLimits = append(run.timerLimits, limit)
 	}
 }
 
 // noteNewLimit notes a change that gives a run another limit or more time. It ignores any other change.
-func (r *recounter) noteNewLimit(e *Entry, change *sla.Change, run *recordedRun) {
+func (w *whatIfCounter) noteNewLimit(e *Entry, change *sla.Change, run *recordedRun) {
 	switch change.Kind {
 	case sla.Correct:
-		r.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
+		w.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 		run.replaced = nil
 	case sla.Migrate:
 		run.replaced = append(run.replaced, replacedLimit{run.recorded, e})
@@ -354,14 +354,14 @@ func (run *recordedRun) correctExtension(change *sla.Change) {
 }
 
 // isOfFinishedTimer reports whether a change concerns a timer that has stopped or run out.
-func (r *recounter) isOfFinishedTimer(change sla.Change) bool {
-	t := r.c.Timer(change.Timer)
+func (w *whatIfCounter) isOfFinishedTimer(change sla.Change) bool {
+	t := w.c.Timer(change.Timer)
 	return t != nil && (t.Expired || !t.Active)
 }
 
 // inherit notes a timer that an opening takes over while it runs, with the extensions of that run. A timer that had
 // stopped is judged in the voided case.
-func (r *recounter) inherit(e *Entry, change *sla.Change) {
+func (w *whatIfCounter) inherit(e *Entry, change *sla.Change) {
 	if e.Opening == nil {
 		return
 	}
@@ -372,8 +372,8 @@ func (r *recounter) inherit(e *Entry, change *sla.Change) {
 
 	run := &recordedRun{seq: e.Seq, timer: sla.Timer{Run: declared.Run}, calendar: e.Calendar}
 	run.Timer = declared.Name
-	r.runs = append(r.runs, run)
-	r.choose(run, e, declared.UnextendedLimit())
+	w.runs = append(w.runs, run)
+	w.choose(run, e, declared.UnextendedLimit())
 
 	var addedBefore int64
 	for _, past := range declared.Extensions() {
@@ -385,31 +385,31 @@ func (r *recounter) inherit(e *Entry, change *sla.Change) {
 }
 
 // noteRecount counts a finished run under the calendar of the entry that recounts it, and from its time of receipt.
-func (r *recounter) noteRecount(e *Entry, change *sla.Change) {
-	if run := r.run(&sla.Timer{Name: change.Timer, Run: change.Run}); run != nil {
+func (w *whatIfCounter) noteRecount(e *Entry, change *sla.Change) {
+	if run := w.run(&sla.Timer{Name: change.Timer, Run: change.Run}); run != nil {
 		run.calendar = e.Calendar
 		if e.Kind == ReceivedEarlier && e.Rules > FirstRulesEdition {
-			r.c.moveToReceipt(&run.timer, e)
+			w.c.moveToReceipt(&run.timer, e)
 		}
 	}
 }
 
 // choose sets the recorded limit of a run, and the limit that the tried version gives it by the facts of an entry.
 // It marks the run as unknown if that limit cannot be determined.
-func (r *recounter) choose(run *recordedRun, e *Entry, recorded sla.Limit) {
+func (w *whatIfCounter) choose(run *recordedRun, e *Entry, recorded sla.Limit) {
 	run.recorded = recorded
-	if r.m == nil { // the premises name no other version, so the recorded limit applies
+	if w.m == nil { // the premises name no other version, so the recorded limit applies
 		return
 	}
 
-	allowance := allowanceIn(r.m, run)
+	allowance := allowanceIn(w.m, run)
 	if allowance == nil {
 		run.isUnknown = true
 		return
 	}
 
-	r.setFacts(e, e.To, e.EffectiveAt())
-	_, tried, err := r.chooseLimit(allowance)
+	w.setFacts(e, e.To, e.EffectiveAt())
+	_, tried, err := w.chooseLimit(allowance)
 	run.tried = tried
 	if err != nil { // a guard cannot be evaluated, for example because it reads a value that the case lacks
 		run.isUnknown = true
@@ -432,19 +432,19 @@ func allowanceIn(m *procedure.Machine, run *recordedRun) *procedure.Allowance {
 }
 
 // drop removes what the entries that were undone had recorded.
-func (r *recounter) drop(isUndone func(seq int64) bool) {
-	r.runs = slices.DeleteFunc(r.runs, func(run *recordedRun) bool { return isUndone(run.seq) })
-	for _, run := range r.runs {
+func (w *whatIfCounter) drop(isUndone func(seq int64) bool) {
+	w.runs = slices.DeleteFunc(w.runs, func(run *recordedRun) bool { return isUndone(run.seq) })
+	for _, run := range w.runs {
 		run.stays = slices.DeleteFunc(run.stays, func(e *Entry) bool { return isUndone(e.Seq) })
 		run.extensions = slices.DeleteFunc(run.extensions, func(x extension) bool { return isUndone(x.seq) })
 	}
 }
 
-// runOverVisits adds the runs that one of r.Timers would have had, by starting, pausing and stopping it in the states
+// runOverVisits adds the runs that one of w.Timers would have had, by starting, pausing and stopping it in the states
 // that the case has visited.
-func (r *recounter) runOverVisits(index int) {
-	declared := r.Timers[index]
-	recorded := r.runs // without the runs that this loop adds
+func (w *whatIfCounter) runOverVisits(index int) {
+	declared := w.Timers[index]
+	recorded := w.runs // without the runs that this loop adds
 
 	var run *recordedRun // nil while the timer does not run
 	for _, visit := range recorded {
@@ -464,15 +464,15 @@ func (r *recounter) runOverVisits(index int) {
 			// The journal may lack this timer, so the run gets the extensions of the recorded runs of timers that
 			// started with this visit or later.
 			run = &recordedRun{
-				RecountedRun: RecountedRun{Timer: declared.Name},
-				timer:        sla.Timer{Started: start},
-				tried:        visit.timerLimits[index],
-				extensions:   timerExtensionsSince(recorded, visit.seq),
+				WhatIfRun:  WhatIfRun{Timer: declared.Name},
+				timer:      sla.Timer{Started: start},
+				tried:      visit.timerLimits[index],
+				extensions: timerExtensionsSince(recorded, visit.seq),
 			}
-			r.runs = append(r.runs, run)
+			w.runs = append(w.runs, run)
 		}
 
-		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, r.pausesDuring(visit, declared)...))
+		run.timer.Pauses = calendar.MergePauses(append(run.timer.Pauses, w.pausesDuring(visit, declared)...))
 		run.calendar = visit.calendar
 		run.end = visit.end
 	}
@@ -505,12 +505,12 @@ func timerExtensionsSince(runs []*recordedRun, seq int64) []extension {
 
 // pausesDuring returns the pauses that a declared timer of the tried version would have had during a visit. A wait that
 // this version does not have pauses the timer throughout.
-func (r *recounter) pausesDuring(visit *recordedRun, timer *procedure.Timer) []calendar.Pause {
+func (w *whatIfCounter) pausesDuring(visit *recordedRun, timer *procedure.Timer) []calendar.Pause {
 	wholeVisit := []calendar.Pause{{From: visit.timer.Started, To: visit.end}}
 	if slices.Contains(timer.PausedIn, visit.State) {
 		return wholeVisit
 	}
-	if visit.isWait && r.m.State(visit.State) == nil {
+	if visit.isWait && w.m.State(visit.State) == nil {
 		return wholeVisit
 	}
 	return visit.timer.Pauses

@@ -10,34 +10,34 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// recount counts one case again without some of its acts.
-type recount struct {
+// whatIf counts one case again without some of its acts.
+type whatIf struct {
 	*caseAudit
 	entries []casefile.Entry // with those that have fallen due, but are not written yet
 	now     time.Time
 	err     error // the first
 }
 
-func (ca *caseAudit) newRecount() *recount {
-	r := &recount{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.now, ca.c.At)}
+func (ca *caseAudit) newWhatIf() *whatIf {
+	w := &whatIf{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.now, ca.c.At)}
 
 	// The result must not depend on whether timers have been processed (law 5). An ended case can only have entries
 	// due from a corrected calendar.
 	if !ca.c.Ended() || len(ca.history.Recounts) > 0 {
 		var due casefile.Decision
-		r.err = casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, r.now, &due)
-		r.entries = slices.Concat(ca.entries, due.Entries)
+		w.err = casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, w.now, &due)
+		w.entries = slices.Concat(ca.entries, due.Entries)
 	}
-	return r
+	return w
 }
 
 // decisiveActs returns the acts for which isWorseWithout holds, with at most one of versions, which are the acts that
 // chose the case's version. If no act worsens the result when it is undone alone, it returns several that do so
 // together, or nil if it finds none.
-func (r *recount) decisiveActs(versions, others []act) []act {
+func (w *whatIf) decisiveActs(versions, others []act) []act {
 	var decisive []act
 	for _, other := range others {
-		if r.isWorseWithout(other) {
+		if w.isWorseWithout(other) {
 			decisive = append(decisive, other)
 		}
 	}
@@ -45,7 +45,7 @@ func (r *recount) decisiveActs(versions, others []act) []act {
 	// Undoing any of these gives the case another version, so they are alternatives, and only the first that matters is
 	// named. versionActs puts the latest first.
 	for _, versionAct := range versions {
-		if r.isWorseWithout(versionAct) {
+		if w.isWorseWithout(versionAct) {
 			decisive = append(decisive, versionAct)
 			break
 		}
@@ -57,12 +57,12 @@ func (r *recount) decisiveActs(versions, others []act) []act {
 
 	// No act matters alone, but two may each have been enough to save the case, so that undoing one changes nothing.
 	// Try all the others together, unless there is just one, and then those with one version at a time.
-	if len(others) > 1 && r.isWorseWithout(others...) {
+	if len(others) > 1 && w.isWorseWithout(others...) {
 		return others
 	}
 	for _, versionAct := range versions {
 		together := append(slices.Clip(others), versionAct)
-		if r.isWorseWithout(together...) {
+		if w.isWorseWithout(together...) {
 			return together
 		}
 	}
@@ -78,39 +78,39 @@ const (
 	late
 )
 
-// isWorseWithout reports whether the case would have a worse result without some acts. If the recount fails, the
-// error is kept in r.err.
-func (r *recount) isWorseWithout(acts ...act) bool {
+// isWorseWithout reports whether the case would have a worse result without some acts. If the what-if fails, the
+// error is kept in w.err.
+func (w *whatIf) isWorseWithout(acts ...act) bool {
 	var premises casefile.Premises
 	for _, undone := range acts {
 		undone.undo(&premises)
 	}
 
-	runs, err := casefile.Recount(premises, r.state, r.history.Case, r.entries, r.now)
-	r.err = cmp.Or(r.err, err)
+	runs, err := casefile.WhatIf(premises, w.state, w.history.Case, w.entries, w.now)
+	w.err = cmp.Or(w.err, err)
 
 	// Any late run of a case timer makes the case late, and so does a late step if the procedure has no timers.
 	// Otherwise only the present step of an open case counts, which is the last one.
-	var actual, recounted, actualStep, recountedStep result
+	var actual, supposed, actualStep, supposedStep result
 	for _, run := range runs {
 		switch {
-		case run.Timer != sla.Step || len(r.m.Deadlines()) == 0:
+		case run.Timer != sla.Step || len(w.m.Deadlines()) == 0:
 			actual = max(actual, resultIf(run.WasLate, late))
-			recounted = max(recounted, resultIf(run.WouldBeLate, late))
-		case !r.c.Ended():
+			supposed = max(supposed, resultIf(run.WouldBeLate, late))
+		case !w.c.Ended():
 			actualStep = resultIf(run.WasLate, stepOverdue)
-			recountedStep = resultIf(run.WouldBeLate, stepOverdue)
+			supposedStep = resultIf(run.WouldBeLate, stepOverdue)
 		}
 	}
-	actual = max(actual, actualStep, resultIf(r.history.Case.HasMissedLimit(), late))
-	recounted = max(recounted, recountedStep)
+	actual = max(actual, actualStep, resultIf(w.history.Case.HasMissedLimit(), late))
+	supposed = max(supposed, supposedStep)
 
 	// No shared figure counts a confidential case, so an act that made the case confidential hides its lateness.
-	becameConfidential := r.m.Confidential && premises.Machine != nil && !premises.Machine.Confidential
+	becameConfidential := w.m.Confidential && premises.Machine != nil && !premises.Machine.Confidential
 	if becameConfidential {
 		actual = onTime
 	}
-	return recounted > actual
+	return supposed > actual
 }
 
 func resultIf(isLate bool, then result) result {

@@ -8,10 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file has the second half of Recount. It decides whether the runs that were collected would have been late.
+// This file has the second half of WhatIf. It decides whether the runs that were collected would have been late.
 
 // judge sets WouldBeLate of a run that lasted until end.
-func (r *recounter) judge(run *recordedRun, end time.Time) error {
+func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	timer := &run.timer
 	if run.isUnknown {
 		run.WouldBeLate = run.WasLate
@@ -19,7 +19,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) error {
 	}
 
 	if run.tried.IsShare() {
-		if err := r.resolveShare(run); err != nil {
+		if err := w.resolveShare(run); err != nil {
 			return err
 		}
 	}
@@ -27,12 +27,12 @@ func (r *recounter) judge(run *recordedRun, end time.Time) error {
 	isWait := run.isWait
 	// With a tried version, that version says what the limit is and whether the state is a wait. state is nil for the
 	// run of a timer, which is never a wait.
-	if r.m != nil {
-		state := r.m.State(run.State)
-		limit = r.counter().LeftOf(run.tried, timer.Balance)
+	if w.m != nil {
+		state := w.m.State(run.State)
+		limit = w.counter().LeftOf(run.tried, timer.Balance)
 		isWait = state != nil && !state.Works()
 	}
-	isPeriod := r.m != nil && r.m.IsPeriod(run.Timer) // only in the tried version, or the run would not be here
+	isPeriod := w.m != nil && w.m.IsPeriod(run.Timer) // only in the tried version, or the run would not be here
 	if isWait || isPeriod {                           // nobody is late when these run out
 		return nil
 	}
@@ -42,7 +42,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) error {
 	// paused, because the date alone does not give its due date; see untilDue.
 	// Even the same limit may be counted differently: under another calendar, or without a correction that has moved
 	// its start or its date.
-	changesCounting := r.Calendar != nil || len(r.Without) > 0
+	changesCounting := w.Calendar != nil || len(w.Without) > 0
 	isUnchanged := limit == run.recorded && !run.isWait && !changesCounting
 	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
 	if isUnchanged || isPausedUntilDate {
@@ -51,7 +51,7 @@ func (r *recounter) judge(run *recordedRun, end time.Time) error {
 	}
 
 	if limit.Until != "" {
-		due, err := r.valueDue(run.date, limit.Ending)
+		due, err := w.valueDue(run.date, limit.Ending)
 		if err != nil {
 			return err
 		}
@@ -62,23 +62,23 @@ func (r *recounter) judge(run *recordedRun, end time.Time) error {
 		return nil
 	}
 
-	due, err := r.dueWithExtensions(run, limit)
+	due, err := w.dueWithExtensions(run, limit)
 	if err != nil {
 		return err
 	}
 	// There is no due date to miss if the run has no limit, an open pause defers it, or it lies beyond the calendar.
 	run.WouldBeLate = !due.IsZero() && end.After(due)
-	if !run.WouldBeLate && r.Calendar != nil && r.m == nil {
-		run.WouldBeLate, err = r.expiresBeforeMigration(run, end)
+	if !run.WouldBeLate && w.Calendar != nil && w.m == nil {
+		run.WouldBeLate, err = w.expiresBeforeMigration(run, end)
 	}
 	return err
 }
 
 // expiresBeforeMigration reports whether the tried calendar, unlike the actual one, lets a run expire before a
 // migration. A migration gives no time to a timer that has run out, so it could not have saved that run.
-func (r *recounter) expiresBeforeMigration(run *recordedRun, end time.Time) (bool, error) {
-	actual := r.counter()
-	actual.Calendar = r.actualCalendar
+func (w *whatIfCounter) expiresBeforeMigration(run *recordedRun, end time.Time) (bool, error) {
+	actual := w.counter()
+	actual.Calendar = w.actualCalendar
 
 	for _, old := range run.replaced {
 		at := old.migration.At
@@ -88,7 +88,7 @@ func (r *recounter) expiresBeforeMigration(run *recordedRun, end time.Time) (boo
 		isAfterwards := func(ext extension) bool { return ext.seq > old.migration.Seq }
 		extensions := len(slices.DeleteFunc(slices.Clone(run.extensions), isAfterwards))
 
-		triedDue, err := run.extendedDue(r.counter(), old.limit, extensions)
+		triedDue, err := run.extendedDue(w.counter(), old.limit, extensions)
 		if err != nil {
 			return false, err
 		}
@@ -106,9 +106,9 @@ func (r *recounter) expiresBeforeMigration(run *recordedRun, end time.Time) (boo
 
 // dueWithExtensions returns when a run would be due under a limit, with those of its extensions that would have come
 // in time.
-func (r *recounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.Time, error) {
+func (w *whatIfCounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.Time, error) {
 	for i, ext := range run.extensions {
-		due, err := run.extendedDue(r.counter(), limit, i)
+		due, err := run.extendedDue(w.counter(), limit, i)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -116,7 +116,7 @@ func (r *recounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.T
 			continue
 		}
 
-		stands, err := r.wasTimelyThen(run, i, limit)
+		stands, err := w.wasTimelyThen(run, i, limit)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -124,18 +124,18 @@ func (r *recounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.T
 			return due, nil
 		}
 	}
-	return run.extendedDue(r.counter(), limit, len(run.extensions))
+	return run.extendedDue(w.counter(), limit, len(run.extensions))
 }
 
 // wasTimelyThen reports whether an extension stands although it is too late for the run's last limit, because the time
 // was only shortened afterwards.
-func (r *recounter) wasTimelyThen(run *recordedRun, index int, last sla.Limit) (bool, error) {
+func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limit) (bool, error) {
 	ext := &run.extensions[index]
 	if run.actual == nil || ext.recorded.Until != "" {
 		return false, nil
 	}
 
-	due, err := run.extendedDue(r.counter(), r.limitAt(run, ext, last), index)
+	due, err := run.extendedDue(w.counter(), w.limitAt(run, ext, last), index)
 	if err != nil {
 		return false, err
 	}
@@ -150,8 +150,8 @@ func (r *recounter) wasTimelyThen(run *recordedRun, index int, last sla.Limit) (
 	if run.WasLate || actualIndex < 0 {
 		return false, nil
 	}
-	counter := r.counter()
-	counter.Calendar = r.actualCalendar
+	counter := w.counter()
+	counter.Calendar = w.actualCalendar
 	actualDue, err := run.actual.extendedDue(counter, run.actual.extensions[actualIndex].recorded, actualIndex)
 	if err != nil {
 		return false, err
@@ -161,15 +161,15 @@ func (r *recounter) wasTimelyThen(run *recordedRun, index int, last sla.Limit) (
 
 // limitAt returns the limit, without extensions, that the premises give a run at the time of an extension. last is the
 // one that they give it in the end.
-func (r *recounter) limitAt(run *recordedRun, ext *extension, last sla.Limit) sla.Limit {
-	bringsTriedLater := func(e *Entry) bool { return e.Seq > ext.seq && e.Migration.Version == r.m.Version }
+func (w *whatIfCounter) limitAt(run *recordedRun, ext *extension, last sla.Limit) sla.Limit {
+	bringsTriedLater := func(e *Entry) bool { return e.Seq > ext.seq && e.Migration.Version == w.m.Version }
 	switch {
-	case r.m == nil || slices.ContainsFunc(r.migrations, bringsTriedLater):
+	case w.m == nil || slices.ContainsFunc(w.migrations, bringsTriedLater):
 		return ext.recorded
 	case ext.tried.IsShare(): // resolveShare has made an amount only of the last
 		return last
 	}
-	return r.counter().LeftOf(ext.tried, run.timer.Balance)
+	return w.counter().LeftOf(ext.tried, run.timer.Balance)
 }
 
 // extendedDue returns when the run is due under a limit, with the first n of its extensions.
@@ -202,7 +202,7 @@ func (run *recordedRun) extendedDue(counter sla.Counter, limit sla.Limit, n int)
 }
 
 // resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
-func (r *recounter) resolveShare(step *recordedRun) error {
+func (w *whatIfCounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
@@ -211,18 +211,18 @@ func (r *recounter) resolveShare(step *recordedRun) error {
 	// passed over, because its limit cannot be counted. If no run is found, total stays inactive and allowedOf gives
 	// the published time.
 	var total sla.Timer
-	for _, run := range r.runs {
-		if run.Timer == totalName(r.m) && run.seq <= step.seq && !run.isUnknown {
+	for _, run := range w.runs {
+		if run.Timer == totalName(w.m) && run.seq <= step.seq && !run.isUnknown {
 			total = sla.Timer{Active: true, Limit: run.tried, Started: run.timer.Started}
 			total.Pauses = slices.DeleteFunc(slices.Clone(run.timer.Pauses), endsAfterStepBegan)
 		}
 	}
 
-	due, err := r.counter().LimitDue(total.Limit, total.Started, total.Pauses)
+	due, err := w.counter().LimitDue(total.Limit, total.Started, total.Pauses)
 	if err != nil {
 		return err
 	}
 	total.Due = due
-	step.tried = r.allowedOf(step.tried, &total, began)
+	step.tried = w.allowedOf(step.tried, &total, began)
 	return nil
 }
