@@ -26,31 +26,32 @@ func (c *Client) District(ctx context.Context) (view.District, error) {
 	return query.District(ctx, c.scope())
 }
 
-// Calendar returns the calendar in force in the client's district or, if version is not empty,
-// the calendar with that version, if one of the client's districts has recorded it. The
-// calendar is shared, and safe for concurrent use.
+// Calendar returns the calendar in force in the client's district. It is shared, and safe for concurrent use.
+//
+// A version other than "" selects that calendar instead, if one of the client's districts has recorded it.
 func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calendar, error) {
 	return query.Calendar(ctx, c.scope(), version)
 }
 
-// DistrictTitles returns the titles of all reachable districts, by id, for a sign-in page. It omits districts
-// that another continues. It is fast however many districts there are. A district
-// that another engine has loaded appears within ten seconds. The result is shared and must not be changed.
+// DistrictTitles returns the titles of the districts by id, for a sign-in page. It is fast however many there are. The
+// result is shared and must not be changed.
+//
+// It omits a district that is unreachable, or that another continues. A district that another engine has loaded appears
+// within ten seconds.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
 	return e.core.Districts.Titles(ctx)
 }
 
-// Procedures returns every published version with its latest texts, sorted by procedure and
-// version, with the districts that open new cases under it. A client that was confined by
-// [Client.InDistrict] reads only its own district.
+// Procedures returns every published version, sorted by procedure and version. Each has its latest texts, and the
+// districts that open new cases under it. Every officer may call it, whatever their post.
 //
-// Every officer may call it, whatever their post. A service that acts for no officer gets ErrDenied.
+// After [Client.InDistrict] it reads only that district. A service that acts for no officer gets ErrDenied.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	return query.Procedures(ctx, c.scope())
 }
 
-// Procedure returns a published version of a procedure with its latest texts, with its file, or
-// ErrNotFound. Version 0 means the highest.
+// Procedure returns a published version of a procedure, with its file and its latest texts. Version 0 means the
+// highest. An unknown version is an ErrNotFound.
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
 	return query.Procedure(ctx, c.scope(), name, version)
 }

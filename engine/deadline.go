@@ -7,9 +7,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Deadlines returns the time limits of a case, the earliest first, with a day-by-day proof for those that the calendar
-// can count. timer selects one limit by name or title ("visit" for the step). If timer is empty, Deadlines returns
-// all active limits or, for an ended case, the last run of each timer.
+// Deadlines returns the active time limits of a case, the earliest first, with a day-by-day proof for those that the
+// calendar can count.
+//
+// A timer other than "" selects one limit by name or title ("visit" for the step). Otherwise an ended case gives the
+// last run of each timer.
 //
 // The caller needs the right [auth.OpCaseShow], or must be the desk that took the case in for another district. A
 // service that acts for no officer gets ErrDenied.

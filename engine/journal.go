@@ -19,15 +19,16 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 	return query.Journal(ctx, c.scope(), ref, after)
 }
 
-// Feed returns at most limit entries of the log of the client's district, after a position (zero
-// for the beginning), in order. Positions count from 1 in commit order, so a caller that continues
-// from the last one misses nothing. Events have no personal values. A limit below 1 is an
-// ErrInvalid. The entries of confidential cases that are hidden from the caller are omitted, so
-// positions may have gaps. A position that a restore or a failover has lost is an ErrGone. If
-// reading fails midway, Feed returns the earlier events together with the error.
+// Feed returns at most limit entries of the log of the client's district, after a position (zero for the beginning).
+// Positions count from 1 in commit order, so a caller that continues from the last one misses nothing. Events have no
+// personal values.
 //
-// The entries of a case whose journal is damaged are omitted too, so that it holds up no other. That raises an alert.
-// After a repair, read them with [Client.Journal].
+// A limit below 1 is an ErrInvalid, and a position that a restore or a failover has lost is an ErrGone. If reading
+// fails midway, Feed returns the earlier events together with the error.
+//
+// Positions may have gaps, because Feed omits the confidential cases that are hidden from the caller. It also omits the
+// entries of a damaged case, so that it holds up no other. That raises an alert. After a repair, read them with
+// [Client.Journal].
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
@@ -35,9 +36,10 @@ func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events
 	return events, publicFeedError(err)
 }
 
-// FeedStart returns the position from which to resume reading the log of the client's district:
-// the given position, in the current epoch. For nil it returns the end of the log. A position that
-// the log has lost, or has never had, is an ErrGone.
+// FeedStart returns the position from which to resume reading the log of the client's district: the given position, in
+// the current epoch. For nil it returns the end of the log.
+//
+// A position that the log has lost, or has never had, is an ErrGone.
 func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID, error) {
 	start, err := query.FeedStart(ctx, c.scope(), after)
 	return start, publicFeedError(err)
@@ -79,11 +81,6 @@ func publicFeedError(err error) error {
 // again at an earlier event; a repeat has the same Event.ID. Handlers that take more than a few
 // milliseconds run for up to 32 cases at a time, except on a virtual clock.
 //
-// After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
-// entries that it has seen after that position of the district's log are lost. No later entry of the district is
-// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the
-// subscription.
-//
 // The handler's result decides what happens next:
 //
 //   - nil accepts the event.
@@ -95,6 +92,11 @@ func publicFeedError(err error) error {
 // Its later events wait. [Engine.Health] lists parked cases and dead letters, and [Engine.Retry] tries them at
 // once. The error's text is stored, and goes as it is to Config.Log and Health, so it must hold no personal data.
 //
+// After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
+// entries that it has seen after that position of the district's log are lost. No later entry of the district is
+// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the
+// subscription.
+//
 // No handler is called for a district that awaits approval after a restore; see package backup. Its
 // events wait, and are delivered after the approval.
 //
@@ -103,10 +105,12 @@ func (e *Engine) On(ctx context.Context, name string, h func(context.Context, vi
 	return background.On(ctx, e.core, name, h)
 }
 
-// Retry schedules the parked cases and dead letters of a subscription for an immediate retry and, if there are any,
-// lifts its pause on every engine. A case with a dead letter restarts at the rejected event. name is the name given to
-// [Engine.On], or the task of [Engine.Work]. Running engines retry within Config.Poll. If this engine is not
-// running, it runs its own subscriptions before it returns. It is not an error if there is nothing to retry.
+// Retry schedules the parked cases and dead letters of a subscription for an immediate retry, which running engines
+// make within Config.Poll. name is the name given to [Engine.On], or the task of [Engine.Work]. A case with a dead
+// letter restarts at the rejected event.
+//
+// If there is anything to retry, the subscription's pause is lifted on every engine; if not, that is no error. If this
+// engine is not running, it runs its own subscriptions before it returns.
 func (e *Engine) Retry(ctx context.Context, name string) error {
 	return background.Retry(ctx, e.core, name)
 }

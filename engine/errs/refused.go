@@ -41,7 +41,7 @@ func (e *RefusedError) Text() i18n.Text { return e.Refusal.Text() }
 // Unwrap returns the refusal.
 func (e *RefusedError) Unwrap() error { return e.Refusal }
 
-// Is matches ErrConflict if someone else changed the case first, and ErrRefused otherwise.
+// Is matches ErrRefused or, if someone else changed the case first, ErrConflict instead.
 func (e *RefusedError) Is(target error) bool {
 	if e.Refusal.Code == casefile.CodeStale {
 		return target == ErrConflict

@@ -46,9 +46,10 @@ func encodedFields(t reflect.Type) iter.Seq[reflect.StructField] {
 	}
 }
 
-// InEnglish returns a copy of a response in which each text has English in both halves, except inside an interface or
-// an array. It is for a program outside Viet Nam, which should get no Vietnamese and yet JSON of the same shape. doc
-// must not be nil.
+// InEnglish returns a copy of a response in which each text has English in both halves. It is for a program outside
+// Viet Nam, which should get no Vietnamese and yet JSON of the same shape.
+//
+// Texts inside an interface or an array are unchanged. doc must not be nil.
 func InEnglish(doc any) any { return translated(reflect.ValueOf(doc)).Interface() }
 
 func translated(original reflect.Value) reflect.Value {

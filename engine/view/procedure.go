@@ -232,8 +232,10 @@ type Branch struct {
 // feeInDong matches the English text that a fee gets if the file gives only a number.
 var feeInDong = regexp.MustCompile(`^([0-9,]+) VND$`)
 
-// ShownFee returns a procedure's fee. A number has no unit unless the procedure is written in Vietnamese.
-// The machine keeps the unit, because the hash of its texts is in journals.
+// ShownFee returns a procedure's fee.
+//
+// A number has no unit unless the procedure is written in Vietnamese. The machine keeps the unit, because the hash of
+// its texts is in journals.
 func ShownFee(m *procedure.Machine, d *procedure.Definition) i18n.Text {
 	match := feeInDong.FindStringSubmatch(m.Fee.EN)
 	if match == nil || !m.Fee.HasVietnamese() || d == nil || d.HasVietnamese() {

@@ -34,8 +34,10 @@ type Standing struct {
 // IsStepLate reports whether an office has missed an internal limit of a case whose result is not overdue.
 func (c *Case) IsStepLate() bool { return c.AnyOverdue && !c.ResultOverdue }
 
-// Deadline returns the date that determines how urgent the case is at a given time, or the zero time. That is the
-// applicant's due date if the case is overdue, and otherwise the earliest date of its step and its timers.
+// Deadline returns the date that determines how urgent the case is at a given time: the earliest date of its step and
+// its timers, or the zero time.
+//
+// For an overdue case it is the applicant's due date.
 func (c *Case) Deadline(now time.Time) time.Time {
 	if c.ResultOverdue {
 		return deref(c.ResultDue)
@@ -58,7 +60,7 @@ func CompareUrgency(a, b *Case, now time.Time) int {
 	return first.Compare(second)
 }
 
-// Urgency is that of [Case.Standing], without the cost of its words.
+// Urgency returns how urgent the case is, as [Case.Standing] does, but builds no text.
 func (c *Case) Urgency(cal *calendar.Calendar, now time.Time) Urgency {
 	switch deadline := c.Deadline(now); {
 	case c.ResultOverdue:
@@ -145,7 +147,7 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 	return i18n.T("Result due %s%s", date, ProvisionalNote(IsProvisional(cal, *c.ResultDue)))
 }
 
-// NearDay names a day after today. After a week of holidays a weekday would be ambiguous.
+// NearDay names a day after today: "tomorrow" or its weekday, with the date if it is a week or more away.
 func NearDay(today, d calendar.Date) i18n.Text {
 	if d == today+1 {
 		return i18n.T("tomorrow")

@@ -8,8 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// TimeLeft describes the working time until due: "3 h left", "24 h of work left". After due it says only that the time
-// is up, because a wait that runs out makes nobody late. [Case.Standing] names the kinds of lateness.
+// TimeLeft describes the working time until due: "3 h left", "24 h of work left".
+//
+// After due it says only that the time is up, because a wait that runs out makes nobody late. [Case.Standing] names the
+// kinds of lateness.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		return i18n.T("time is up")
