@@ -134,8 +134,8 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 
 // builtInKeys are the keys of a command's input that are the same in every procedure.
 var builtInKeys = []string{
-	engine.KeyReason, engine.KeyLacks, engine.KeyItems, engine.KeyUnit, engine.KeyOfficer, engine.KeyAnswer, engine.KeyField,
-	engine.KeyStated, engine.KeyDuplicateOf,
+	engine.KeyReason, engine.KeyLacks, engine.KeyItems, engine.KeyUnit, engine.KeyOfficer, engine.KeyAnswer,
+	engine.KeyField, engine.KeyStated, engine.KeyDuplicateOf,
 }
 
 // safePlace truncates a place before the first name that the operation does not define,

@@ -46,7 +46,8 @@ func (req *request) mapFigures(name string) (*report.ProcedureMap, error) {
 		return nil, nil
 	}
 
-	figures, err := report.For(req.client.InDistrict(district)).Procedure(req.ctx(), name, view.Period(query.Get("period")))
+	period := view.Period(query.Get("period"))
+	figures, err := report.For(req.client.InDistrict(district)).Procedure(req.ctx(), name, period)
 	if errors.Is(err, engine.ErrNotFound) {
 		return nil, nil
 	}

@@ -360,7 +360,8 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 	form := &moveForm{moveButton: moveButton{Event: procedure.OpenEvent}}
 	err := req.competent().loadForm(form, "", name, given)
 	// The counter asks for the documents that are left unticked, so it needs no list from which to choose them.
-	form.Fields = slices.DeleteFunc(form.Fields, func(f formField) bool { return f.key == engine.KeyLacks && f.Optional })
+	isOptionalLacks := func(f formField) bool { return f.key == engine.KeyLacks && f.Optional }
+	form.Fields = slices.DeleteFunc(form.Fields, isOptionalLacks)
 
 	// Load the form again without the input that it cannot use, even if there was no error. If there was one, that
 	// input may have caused it. Each round drops something, so this ends.

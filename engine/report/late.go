@@ -56,7 +56,8 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 // whose step ran out first. Ids break ties, so that the order does not depend on how the cases were read.
 func (o *overview) compareLate(a, b *lateCase) int {
 	byUrgency := view.CompareUrgency(&a.Case, &b.Case, o.At)
-	return cmp.Or(byUrgency, presenter.CompareTimes(deref(a.EarliestDue), deref(b.EarliestDue)), cmp.Compare(a.ID, b.ID))
+	byDue := presenter.CompareTimes(deref(a.EarliestDue), deref(b.EarliestDue))
+	return cmp.Or(byUrgency, byDue, cmp.Compare(a.ID, b.ID))
 }
 
 // divideLate sets ResultOverdue and StepLate from all late cases of the district.

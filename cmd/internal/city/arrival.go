@@ -73,7 +73,9 @@ func (c *City) scheduleArrival(at site, midnight time.Time, script func(*process
 	minutes := at.workingMinutes(midnight, midnight.AddDate(0, 0, 1))
 	if slices.Contains(at.Open.By, procedure.ByApplicant) && (minutes == 0 || c.chance(45)) {
 		hour := midnight.Add(time.Duration(c.between(6*60, 23*60))*time.Minute + seconds)
-		c.schedule(hour, func() { c.openCase(at, engine.ActorApplicant, application{applicant: c.newApplicant()}, script) })
+		c.schedule(hour, func() {
+			c.openCase(at, engine.ActorApplicant, application{applicant: c.newApplicant()}, script)
+		})
 		return
 	}
 	if desks := at.receptionists(); minutes > 45 && len(desks) > 0 {

@@ -25,7 +25,7 @@ var (
 	perDevice          = rate{5, time.Minute}
 )
 
-// source says whose failures are counted together. Fields that do not matter are empty.
+// attemptSource says whose failures are counted together. Fields that do not matter are empty.
 type attemptSource struct {
 	rate                   rate
 	login, address, device string

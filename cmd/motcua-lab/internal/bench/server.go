@@ -317,7 +317,8 @@ type query struct {
 // lookupPath returns the path that the code on a case's receipt leads to.
 func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	k := &c.cases[0]
-	receipt, err := c.engine.Operator().InDistrict(k.district).Slip(ctx, engine.SlipQuery{Kind: view.SlipReceipt, Case: k.id})
+	query := engine.SlipQuery{Kind: view.SlipReceipt, Case: k.id}
+	receipt, err := c.engine.Operator().InDistrict(k.district).Slip(ctx, query)
 	return "/lookup?" + url.Values{"number": {receipt.Case}, "letters": {receipt.Code}}.Encode(), err
 }
 
