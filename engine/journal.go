@@ -3,21 +3,12 @@ package engine
 import (
 	"context"
 	"errors"
-	"iter"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/background"
 	"github.com/motcua/motcua/engine/internal/query"
 	"github.com/motcua/motcua/engine/view"
 )
-
-// Journal yields the entries of a case after a sequence number (0 for all), in order, as they were
-// hashed. They hold commitments in place of personal values. It stops at the first error. A desk that took the case
-// in for another district cannot read them, because an entry may name another case.
-func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
-	return query.Journal(ctx, c.scope(), ref, after)
-}
 
 // Feed returns at most limit entries of the log of the client's district, after a position (zero for the beginning).
 // Positions count from 1 in commit order, so a caller that continues from the last one misses nothing. Events have no
@@ -28,7 +19,7 @@ func (c *Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2
 //
 // Positions may have gaps, because Feed omits the confidential cases that are hidden from the caller. It also omits the
 // entries of a damaged case, so that it holds up no other. That raises an alert. After a repair, read them with
-// [Client.Journal].
+// Journal of package audit.
 //
 // A position belongs to one log: after a merger, follow each district of the lineage.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {

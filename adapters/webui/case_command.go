@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -304,7 +305,7 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 
 	// The engine has answered with the entry of an earlier command. If that was taken back, the user would be told of a
 	// move that no longer holds.
-	for entry, err := range req.client.Journal(req.ctx(), result.Case, result.RawEntry.Seq) {
+	for entry, err := range audit.For(req.client).Journal(req.ctx(), result.Case, result.RawEntry.Seq) {
 		if errors.Is(err, engine.ErrNotFound) {
 			// The user cannot see the case, as after receiving it for another district, and can take nothing back.
 			return false, nil

@@ -135,7 +135,7 @@ type naiveCase struct {
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 	c.runs = map[[2]any]sla.Timer{}
 	c.firstPromised, c.legal = map[string]time.Time{}, map[string]time.Time{}
-	for e, err := range eng.Operator().Journal(t.Context(), id, 0) {
+	for e, err := range audit.For(eng.Operator()).Journal(t.Context(), id, 0) {
 		check(t, err)
 		if visit := c.Visit; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
 			visit.Pauses, visit.Stopped = slices.Clone(visit.Pauses), e.EffectiveAt()

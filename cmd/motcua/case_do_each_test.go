@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
@@ -45,7 +46,7 @@ func killAndRepeat(t *testing.T, db string) {
 		numbers = append(numbers, opened.Number)
 	}
 	notesOf := func(number string) (n int) {
-		for e, err := range s.Journal(ctx, number, 0) {
+		for e, err := range audit.For(s.Client).Journal(ctx, number, 0) {
 			if must(t, err); e.Kind == casefile.Noted {
 				n++
 			}

@@ -2,9 +2,12 @@ package audit
 
 import (
 	"context"
+	"iter"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/core"
+	"github.com/motcua/motcua/engine/internal/query"
 )
 
 // Client audits journals and proves cases for one caller.
@@ -24,4 +27,13 @@ type call struct{ *core.Call }
 func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
 	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err
+}
+
+// Journal yields the entries of a case after a sequence number (0 for all), in order, as they were
+// hashed. They hold commitments in place of personal values. It stops at the first error. A desk that took the case
+// in for another district cannot read them, because an entry may name another case.
+//
+// It needs the right [auth.OpCaseShow].
+func (c Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
+	return query.Journal(ctx, core.Unwrap(c.client), ref, after)
 }

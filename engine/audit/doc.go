@@ -11,6 +11,7 @@
 //   - [Client.Request] has a district audited in the background, which needs the [Plugin]. [Client.Latest] returns the
 //     progress, and then the result.
 //   - [Store] audits a whole store, such as a backup, and needs no engine.
+//   - [Client.Journal] yields the entries of a case as they were hashed.
 //
 // # Seals
 //

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
@@ -281,7 +282,7 @@ func (r *runner) audit(ctx context.Context) error {
 func (r *runner) auditCase(ctx context.Context, named *namedCase) error {
 	client := r.client.InDistrict(named.district)
 	folded := casefile.Case{ID: named.id, District: named.district}
-	for entry, err := range client.Journal(ctx, named.id, 0) {
+	for entry, err := range audit.For(client).Journal(ctx, named.id, 0) {
 		if err != nil {
 			return fmt.Errorf("case %s: %w", named.name, err)
 		}

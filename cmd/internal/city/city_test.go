@@ -40,7 +40,7 @@ func simulate(t *testing.T, seed uint64, weeks int, files []city.File, load func
 		t.Fatal(err)
 	}
 	for _, c := range all.Cases {
-		for e, err := range eng.Operator().InDistrict(c.District).Journal(ctx, c.ID, 0) {
+		for e, err := range audit.For(eng.Operator().InDistrict(c.District)).Journal(ctx, c.ID, 0) {
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -101,7 +102,7 @@ func (*custody) atEnd(w *world) {
 // fold applies the entries of a case in turn, calls visit after each, and returns the case.
 func (w *world) fold(id string, visit func(*casefile.Entry, *casefile.Case)) *casefile.Case {
 	file := &casefile.Case{}
-	for e, err := range w.engine.Operator().Journal(w.ctx, id, 0) {
+	for e, err := range audit.For(w.engine.Operator()).Journal(w.ctx, id, 0) {
 		w.check(err)
 		w.check(casefile.Apply(file, &e))
 		visit(&e, file)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -70,7 +71,7 @@ func (w *world) hasAskedFor(label, officer string) bool {
 		return false
 	}
 
-	for e, err := range w.engine.Operator().Journal(w.ctx, w.cases[label].ID, 0) {
+	for e, err := range audit.For(w.engine.Operator()).Journal(w.ctx, w.cases[label].ID, 0) {
 		w.check(err)
 		if e.Opening != nil {
 			return slices.Contains(e.Opening.Askers, officer)

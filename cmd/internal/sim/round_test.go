@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -70,7 +71,7 @@ func (w *world) parents() []string {
 // readRounds builds the model of a parent. It calls check with each entry, and with the model as it was before that entry.
 func (w *world) readRounds(label string, check func(*rounds, *casefile.Entry)) *rounds {
 	r := &rounds{}
-	for e, err := range w.engine.Operator().Journal(w.ctx, w.cases[label].ID, 0) {
+	for e, err := range audit.For(w.engine.Operator()).Journal(w.ctx, w.cases[label].ID, 0) {
 		w.check(err)
 		check(r, &e)
 		r.apply(w, &e)
