@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -135,7 +136,7 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		began := time.Now()
 		state := new(requestState)
-		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
+		r = r.WithContext(signin.BeginRequest(context.WithValue(r.Context(), requestStateKey{}, state)))
 
 		// Only a GET request gets the time limit of a query. Another method may make a change, and the caller of an
 		// interrupted change would not know how far it got.

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -37,7 +38,7 @@ type request struct {
 }
 
 func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
-	return &request{server: s, w: w, r: r.WithContext(engine.WithRegisterCache(r.Context())), lang: web.PageLanguage(r)}
+	return &request{server: s, w: w, r: r.WithContext(signin.BeginRequest(r.Context())), lang: web.PageLanguage(r)}
 }
 
 // load reads what every signed-in page needs.

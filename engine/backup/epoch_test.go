@@ -455,7 +455,7 @@ func TestADumpThatIsRestoredUnderRunningNodes(t *testing.T) {
 // A request that was let in before an epoch does not write after it.
 func TestARequestEndsWithItsEpoch(t *testing.T) {
 	c := VirtualCity(t)
-	request := engine.WithRegisterCache(t.Context())
+	request := signin.BeginRequest(t.Context())
 	_, err := signin.ReadOfficers(request, c.Engine, "ward")
 	Must(t, err)
 	_, err = backup.BeginEpoch(t.Context(), AnotherNode(t, c.Store, nil).Engine, "ward")

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
+	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -179,3 +180,9 @@ func (a *Access) findOfficer(
 	}
 	return found, nil
 }
+
+// BeginRequest returns the context for one HTTP request. Sign the caller in under it, and pass it to every call of
+// their client. These calls then read each district's register at most once a second, instead of once each.
+//
+// If a restore or a failover has begun an epoch since that sign-in, commands fail with [engine.ErrUnavailable].
+func BeginRequest(ctx context.Context) context.Context { return directory.WithRegisterCache(ctx) }
