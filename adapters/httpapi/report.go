@@ -70,7 +70,7 @@ func (c *call) showLatestAudit(in *struct{ wire.DistrictParam }) (audit.AuditJob
 }
 
 func (c *call) auditCase(in *struct{ wire.CaseParam }) (doc audit.CaseAudit, err error) {
-	return audit.For(c.client).Audit(c.ctx(), in.Case)
+	return audit.For(c.client).Audit(c.ctx(), in.Case, audit.ClientOptions{})
 }
 
 func (c *call) listSealedLogs(*struct{}) (audit.SealedLogs, error) {

@@ -162,7 +162,7 @@ func (a *archive) count(table string) string {
 
 func (a *archive) audit() view.Audit {
 	a.Helper()
-	v, err := audit.Store(a.Context(), a.store, nil)
+	v, err := audit.Replay(a.Context(), a.store, audit.Options{})
 	a.must(err)
 	return v
 }

@@ -35,7 +35,7 @@ func newFixtureWithDraft(t *testing.T) *fixture {
 // expectListed checks that the audit lists one case under a check.
 func (f *fixture) expectListed(check view.Check, number string) {
 	f.t.Helper()
-	verdict, err := audit.Store(f.t.Context(), f.store, nil)
+	verdict, err := audit.Replay(f.t.Context(), f.store, audit.Options{})
 	f.check(err)
 
 	var listed []string

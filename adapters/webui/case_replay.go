@@ -103,7 +103,7 @@ func (req *request) clientAsOf(c *view.CaseDetail, query url.Values) (*engine.Cl
 
 // addAudit adds the audit of a case and the hash of the entry shown, if the user may audit.
 func (req *request) addAudit(note *replayNote, id string) error {
-	doc, err := audit.For(req.client).Audit(req.ctx(), id)
+	doc, err := audit.For(req.client).Audit(req.ctx(), id, audit.ClientOptions{})
 	// No audit finds a case that was received for another district.
 	if errors.Is(err, engine.ErrDenied) || errors.Is(err, engine.ErrNotFound) {
 		return nil

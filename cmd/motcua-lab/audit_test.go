@@ -36,7 +36,7 @@ func TestSimulatedHonestCityPassesItsAudit(t *testing.T) {
 	for seed := range uint64(seeds()) {
 		st := memory.New(memory.Config{Virtual: true})
 		town, adopted := runHonestCity(t, st, seed+1)
-		verdict, err := audit.Sealed(t.Context(), st, nil, nil, procedures.Calendar)
+		verdict, err := audit.Replay(t.Context(), st, audit.Options{Calendars: procedures.Calendar})
 		if check(t, err); !verdict.OK {
 			t.Fatalf("seed %d: %s", seed+1, verdict.Verdict.EN)
 		}

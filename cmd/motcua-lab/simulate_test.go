@@ -287,7 +287,7 @@ func TestSimulateKeepsASoundCity(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer st.Close()
-	v, err := audit.Store(t.Context(), st, nil)
+	v, err := audit.Replay(t.Context(), st, audit.Options{})
 	if err != nil || !v.OK || v.Cases == 0 {
 		t.Errorf("audit of the simulated city = %+v, %v; want OK with some cases", v, err)
 	}

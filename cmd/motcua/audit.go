@@ -77,7 +77,6 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 	if _, _, isValid := r.period.Dates(); r.period != "" && !isValid {
 		return cli.BadInput("cannot read the period «%s»; write it like 2026-W50, 2026-W38..2026-W50, 2026-11 or 2026", r.period)
 	}
-	cmd.SetContext(audit.WithPeriod(cmd.Context(), r.period))
 
 	if r.ref == "" {
 		return r.replayAll(cmd.Context())
@@ -87,7 +86,7 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 	}
 
 	replayOne := r.query(new(""), func(ctx context.Context, s *session, _ []string) error {
-		return replayCase(ctx, s, r.ref)
+		return replayCase(ctx, s, r.ref, r.period)
 	})
 	return replayOne(cmd, args)
 }
@@ -131,8 +130,13 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	go server.PaceCollector(ctx)
 
 	bar := r.Progress(progressSteps, r.Say("Auditing"))
-	ctx = audit.WithProgress(ctx, func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) })
-	result, err := audit.Sealed(ctx, st, attachments, seals, calendars)
+	result, err := audit.Replay(ctx, st, audit.Options{
+		Attachments: attachments,
+		Seals:       seals,
+		Calendars:   calendars,
+		Period:      r.period,
+		Progress:    func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) },
+	})
 	bar.Done()
 	if err != nil {
 		return err
@@ -188,8 +192,8 @@ func auditFailure(result view.Audit) error {
 // progressSteps is how often the bar of an audit is drawn at most.
 const progressSteps = 1000
 
-func replayCase(ctx context.Context, s *session, ref string) error {
-	result, err := audit.For(s.Client).Audit(ctx, ref)
+func replayCase(ctx context.Context, s *session, ref string, period view.Period) error {
+	result, err := audit.For(s.Client).Audit(ctx, ref, audit.ClientOptions{Period: period})
 	if err != nil {
 		return err
 	}

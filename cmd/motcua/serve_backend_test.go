@@ -60,7 +60,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	if all, err := there.Districts(t.Context()); err != nil || len(all) != 1 {
 		t.Errorf("the copy of one ward has %+v, %v", all, err)
 	}
-	if v, err := audit.Store(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
+	if v, err := audit.Replay(t.Context(), there, audit.Options{}); err != nil || !v.OK || v.Cases != 1 {
 		t.Errorf("audit of the copy = %+v, %v; want OK with one case", v, err)
 	}
 }

@@ -190,8 +190,8 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "clock confirmed: from 02/03/2026") || last.By == "" {
 			t.Errorf("the register ends with %+v", last)
 		}
-		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || !audit.OK {
-			t.Errorf("audit.Store finds %v, %v; want no discrepancy", audit.FirstDiscrepancy, err)
+		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || !audit.OK {
+			t.Errorf("audit.Replay finds %v, %v; want no discrepancy", audit.FirstDiscrepancy, err)
 		}
 		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("once more: %v", err)
@@ -207,8 +207,9 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
 			t.Errorf("confirming: %v", err)
 		}
-		if audit, err := audit.Store(t.Context(), m.store, nil); err != nil || audit.OK || !strings.Contains(audit.FirstDiscrepancy.English, "after now") {
-			t.Errorf("audit.Store = %+v, %v; want a discrepancy that says «after now»", audit, err)
+		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || audit.OK ||
+			!strings.Contains(audit.FirstDiscrepancy.English, "after now") {
+			t.Errorf("audit.Replay = %+v, %v; want a discrepancy that says «after now»", audit, err)
 		}
 	})
 }

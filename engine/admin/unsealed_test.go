@@ -24,7 +24,7 @@ func exportedFile(c *City) string { return editedFile(c, func(*organisation.File
 // wantDiscrepancy checks that the audit fails with a message that contains a text.
 func wantDiscrepancy(c *City, text string) {
 	c.T.Helper()
-	verdict, err := audit.Sealed(c.T.Context(), c.Store, nil, nil, nil)
+	verdict, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
 	Must(c.T, err)
 	if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, text) {
 		c.T.Errorf("the audit finds %+v, want %q", verdict.FirstDiscrepancy, text)

@@ -340,7 +340,7 @@ func TestEachDistrictOnTheWayPassesItsAuditAlone(t *testing.T) {
 	for _, district := range []string{"town", "village", "hamlet"} {
 		alone := memory.New(memory.Config{Virtual: true})
 		j.ok(errOf(backup.Write(t.Context(), j.city.Engine, alone, backup.Options{District: district})))
-		verdict, err := audit.Store(t.Context(), alone, nil)
+		verdict, err := audit.Replay(t.Context(), alone, audit.Options{})
 		j.ok(err)
 		if !verdict.OK {
 			t.Errorf("the audit of the %s finds %+v", district, verdict.FirstDiscrepancy)

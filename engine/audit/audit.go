@@ -28,22 +28,29 @@ type CaseAudit struct {
 	Case string `json:"-"`
 }
 
+// ClientOptions are the options of [Client.Audit], which uses the engine's attachments and calendars, and no seals.
+// [Options] describes the fields.
+type ClientOptions struct {
+	Period   view.Period
+	Progress func(done, of int64)
+}
+
 // Audit checks that each entry of a case was decided by the rules, and that the case's journal, stored state and values
 // agree. ref names the case, as for [engine.Client.Case]. Audit checks what is written now, whatever the client's time.
 // A discrepancy is part of the response, not an error.
 //
-// If ref is empty, Audit checks the client's district and its predecessors as [Store] does. Others can go on working
+// If ref is empty, Audit checks the client's district and its predecessors as [Replay] does. Others can go on working
 // meanwhile, because the audit stops where the logs ended when it began. It takes as long as replaying every entry.
 // It checks confidential cases for every caller, but counts them only for an auditor.
 //
 // It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see.
-func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error) {
+func (c Client) Audit(ctx context.Context, ref string, options ClientOptions) (doc CaseAudit, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
 		return CaseAudit{}, err
 	}
 	if ref != "" {
-		return call.auditCase(ctx, ref)
+		return call.auditCase(ctx, ref, options)
 	}
 
 	scope, err := call.scope(ctx)
@@ -54,6 +61,8 @@ func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error
 	if err != nil {
 		return CaseAudit{}, err
 	}
+	source.period = options.Period
+	source.progress = options.Progress
 
 	doc.Audit, err = replay.Audit(source, nil)
 	if err != nil {
@@ -63,7 +72,7 @@ func (c Client) Audit(ctx context.Context, ref string) (doc CaseAudit, err error
 }
 
 // auditCase audits one case, and adds the hashes of its entries to the response.
-func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err error) {
+func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions) (doc CaseAudit, err error) {
 	key, err := c.Find.Case(ctx, ref, auth.OpAudit)
 	if err != nil {
 		return CaseAudit{}, err
@@ -72,6 +81,8 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err er
 	if err != nil {
 		return CaseAudit{}, err
 	}
+	source.period = options.Period
+	source.progress = options.Progress
 	source.machines = c.Node.Machines // spares compiling the store's procedures again for a single case
 
 	row, err := c.Node.Cases.CaseRow(ctx, key)
@@ -93,37 +104,38 @@ func (c *call) auditCase(ctx context.Context, ref string) (doc CaseAudit, err er
 	return doc, nil
 }
 
-// Store audits a whole store. It replays every entry, recomputes everything else from the bytes of the journals and
-// registers, and names the first discrepancy. If attachments is not nil, Store also compares the files in it with
-// those that were submitted, and a missing one fails the audit. If others write to the store meanwhile, it may have to
-// check less; see InUse in [view.Audit].
-//
-// Store proves that the store agrees with itself. Only [Sealed] can tell that the history was not rewritten.
-//
-// It has no caller, and checks no right. The error reports a failure of the store, never a discrepancy.
-func Store(ctx context.Context, s store.Store, attachments store.Attachments) (view.Audit, error) {
-	return Sealed(ctx, s, attachments, nil, nil)
+// Options are the options of [Replay]. Each may be left out.
+type Options struct {
+	// Attachments are compared with the files that were submitted. A missing one fails the audit.
+	Attachments store.Attachments
+	// Seals are those that a witness took from the store. Each log and register must begin with what each seal covers.
+	// No later command or record may be dated more than five minutes before the seal was received. If a restore has
+	// lost sealed history, the audit fails until [view.Audit.Accept] is called for that restore.
+	Seals seal.Archive
+	// Calendars returns the auditor's own copy of a base calendar, like the field Calendars of [engine.Config]. It is
+	// asked for the one that a district first named and, failing that, for "vietnam" if the district is in that zone.
+	// The audit lists each calendar of the district without which a case would be late under that copy. If there is no
+	// such copy, the district's first calendar takes its place.
+	Calendars func(name string) (*calendar.Calendar, error)
+	// Period limits the counts of first promises and buck-passing to the cases that were received in it. Every case is
+	// still checked. An empty or invalid period selects all.
+	Period view.Period
+	// Progress is called with the steps that the audit has done, out of how many. The calls are frequent and do not
+	// overlap. An audit of a store in use may begin again at 0.
+	Progress func(done, of int64)
 }
 
-// Sealed audits a store as [Store] does, and also compares it with the seals that a witness took from it. Each log and
-// register must begin with what each seal covers. No later command or record may be dated more than five minutes before
-// the seal was received. If seals is nil, that comparison is skipped. If a restore has lost sealed history, the audit
-// fails until [view.Audit.Accept] is called for that restore.
+// Replay audits a whole store. It replays every entry, recomputes everything else from the bytes of the journals and
+// registers, and names the first discrepancy. If others write to the store meanwhile, it may have to check less; see
+// InUse in [view.Audit].
 //
-// calendars returns the auditor's own copy of a base calendar, like the field Calendars of [engine.Config]. It is asked
-// for the one that a district first named and, failing that, for "vietnam" if the district is in that zone. The audit
-// lists each calendar of the district without which a case would be late under that copy. If there is no such copy, or
-// calendars is nil, the district's first calendar takes its place.
+// That proves that the store agrees with itself. Only Options.Seals can show that the history was not rewritten.
 //
-// It returns [engine.ErrInvalid] if the seals cannot be read. Its other errors are those of Store.
-func Sealed(
-	ctx context.Context,
-	db store.Store,
-	attachments store.Attachments,
-	seals seal.Archive,
-	calendars func(name string) (*calendar.Calendar, error),
-) (view.Audit, error) {
+// Replay has no caller, and checks no right. It returns [engine.ErrInvalid] if the seals cannot be read. Any other
+// error reports a failure of the store, never a discrepancy.
+func Replay(ctx context.Context, db store.Store, options Options) (view.Audit, error) {
 	// A nil archive must stay nil, because that is what makes the audit skip the seals.
+	seals := options.Seals
 	if seals != nil {
 		seals = callersArchive{seals}
 	}
@@ -138,8 +150,10 @@ func Sealed(
 		ctx:         ctx,
 		store:       db,
 		node:        node.New(node.Config{Store: db}),
-		attachments: attachments,
-		calendars:   calendars,
+		attachments: options.Attachments,
+		calendars:   options.Calendars,
+		period:      options.Period,
+		progress:    options.Progress,
 	}
 	if !isDamaged {
 		source.before = &before
@@ -174,18 +188,7 @@ func Sealed(
 	return result, nil
 }
 
-type periodKey struct{}
-
-// WithPeriod returns a context in which an audit counts first promises and buck-passing only for the cases that were
-// received in a period. It still checks every case. An empty or invalid period selects all.
-func WithPeriod(ctx context.Context, period view.Period) context.Context {
-	return context.WithValue(ctx, periodKey{}, period)
-}
-
-func (s *storeSource) Period() view.Period {
-	period, _ := s.ctx.Value(periodKey{}).(view.Period)
-	return period
-}
+func (s *storeSource) Period() view.Period { return s.period }
 
 // storeProgress holds the positions of a store's logs, registers and cursors. Two readings differ if somebody wrote to
 // the store between them.

@@ -39,14 +39,14 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	c.Open("")
 	sound := func(cases, entries int64) (fingerprint string) {
 		t.Helper()
-		v, err := audit.For(c.Client).Audit(t.Context(), "")
+		v, err := audit.For(c.Client).Audit(t.Context(), "", audit.ClientOptions{})
 		if err != nil || !v.OK || v.Cases != cases || v.Entries != entries {
 			t.Fatalf("Audit = %+v, %v; want OK with %d cases and %d entries", v, err, cases, entries)
 		}
 		return v.Fingerprint
 	}
 	before := sound(2, 2)
-	one, err := audit.For(c.Client).Audit(t.Context(), id)
+	one, err := audit.For(c.Client).Audit(t.Context(), id, audit.ClientOptions{})
 	if err != nil || !one.OK || one.Entries != 1 {
 		t.Fatalf("Audit of one case = %+v, %v; want OK with one entry", one, err)
 	}
@@ -64,7 +64,7 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	for _, ref := range []string{"", id} {
-		v, err := audit.For(c.Client).Audit(t.Context(), ref)
+		v, err := audit.For(c.Client).Audit(t.Context(), ref, audit.ClientOptions{})
 		if bad := Deref(v.FirstDiscrepancy); err != nil || bad.Case != id || bad.Seq != 1 {
 			t.Errorf("%s, entry %d is to blame: %v", bad.Case, bad.Seq, err)
 		}
@@ -81,7 +81,7 @@ func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
 		if isBusy {
 			b.meanwhile = func() { c.Open("") }
 		}
-		v, err := audit.Store(t.Context(), b, nil)
+		v, err := audit.Replay(t.Context(), b, audit.Options{})
 		Must(t, err)
 		return v
 	}
@@ -102,22 +102,22 @@ func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
 func TestAnAuditNamesWhatIsMissing(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
-	first, err := audit.Store(t.Context(), c.Store, nil)
+	first, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	if err != nil || !first.OK {
-		t.Fatalf("audit.Store before the erasure = %+v, %v; want OK", first, err)
+		t.Fatalf("audit.Replay before the erasure = %+v, %v; want OK", first, err)
 	}
 	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), math.MaxInt64, "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
-	v, err := audit.Store(t.Context(), c.Store, nil)
+	v, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != id || v.FirstDiscrepancy.Seq != 1 || !strings.Contains(v.FirstDiscrepancy.English, `"name"`) {
-		t.Errorf("audit.Store = %+v, %v; want a discrepancy about the name in entry 1 of case %s", v, err, id)
+		t.Errorf("audit.Replay = %+v, %v; want a discrepancy about the name in entry 1 of case %s", v, err, id)
 	}
 	if v.Fingerprint != first.Fingerprint {
 		t.Error("the fingerprint depends on what lies beside the journals")
 	}
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
-	if v, _ := audit.Store(t.Context(), c.Store, nil); v.Fingerprint == first.Fingerprint {
+	if v, _ := audit.Replay(t.Context(), c.Store, audit.Options{}); v.Fingerprint == first.Fingerprint {
 		t.Error("another entry, and the same fingerprint")
 	}
 }

@@ -10,7 +10,7 @@
 //     [Client].
 //   - [Client.Request] has a district audited in the background, which needs the [Plugin]. [Client.Latest] returns the
 //     progress, and then the result.
-//   - [Store] audits a whole store, such as a backup, and needs no engine.
+//   - [Replay] audits a whole store, such as a backup, and needs no engine.
 //   - [Client.Journal] yields the entries of a case as they were hashed.
 //
 // # Seals
@@ -21,7 +21,7 @@
 // keeps them in a [seal.Archive]. Package seal defines their format.
 //
 //   - A [Sealer] makes seals.
-//   - [Sealed] audits a store, and also compares it with the seals of a witness.
+//   - [Replay] compares a store with the seals of a witness, if its [Options] have them.
 //
 // # Proofs
 //

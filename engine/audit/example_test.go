@@ -26,7 +26,7 @@ func Example() {
 	must(alice.OpenCase(ctx, engine.Opening{Procedure: "permit", Key: "PP-1", Command: site}))
 	must(alice.Do(ctx, "PP-1", engine.Command{Event: "validate"}))
 
-	result := must(audit.Store(ctx, db, nil))
+	result := must(audit.Replay(ctx, db, audit.Options{}))
 	fmt.Printf("store intact: %t (%d case, %d entries)\n", result.OK, result.Cases, result.Entries)
 
 	// A proof travels as JSON, and is verified without the store.

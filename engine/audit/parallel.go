@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"context"
 	"fmt"
 	"iter"
 	"runtime"
@@ -62,16 +61,8 @@ func runTask(task replay.Task) (finish func() error) {
 	return task()
 }
 
-type progressKey struct{}
-
-// WithProgress returns a context in which an audit of a store or district calls report with the steps that it has done,
-// out of how many. The calls are frequent and do not overlap. An audit of a store in use may begin again at 0.
-func WithProgress(ctx context.Context, report func(done, of int64)) context.Context {
-	return context.WithValue(ctx, progressKey{}, report)
-}
-
 func (s *storeSource) Progress(done, of int64) {
-	if report, ok := s.ctx.Value(progressKey{}).(func(done, of int64)); ok && of > 0 {
-		report(done, of)
+	if s.progress != nil && of > 0 {
+		s.progress(done, of)
 	}
 }

@@ -143,10 +143,11 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 		job.Done = job.Total * done / of
 		_ = w.save(ctx, job, kv.AuditQueue.JSON(job.Scope.name(), job)) // the audit can go on without showing progress
 	}
-	source, err := job.Scope.source(WithProgress(ctx, report), w.Source)
+	source, err := job.Scope.source(ctx, w.Source)
 	if err != nil {
 		return view.Audit{}, err
 	}
+	source.progress = report
 
 	// A job that was interrupted still has the total of its earlier run, so the entries are counted afresh.
 	job.State = AuditRunning

@@ -32,6 +32,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // storeSource implements the source of package replay over a store, for one audit. It holds the context, because
@@ -40,9 +41,11 @@ type storeSource struct {
 	ctx   context.Context
 	store store.Store
 	node  *node.Node // over store
-	// attachments and calendars may be nil.
+	// The next four are described by [Options], and may be zero.
 	attachments store.Attachments
 	calendars   func(name string) (*calendar.Calendar, error)
+	period      view.Period
+	progress    func(done, of int64)
 	// live has the districts to audit while others write, with their positions at the start of the audit. It is nil if
 	// nobody writes to the store.
 	live []store.District
@@ -240,7 +243,7 @@ func (s *storeSource) HidesConfidential() bool { return s.hidesConfidential }
 
 func (s *storeSource) IsLive() bool { return s.live != nil }
 
-// WillRepeat reports whether somebody has written to the store unexpectedly, so that [Sealed] will audit it again.
+// WillRepeat reports whether somebody has written to the store unexpectedly, so that [Replay] will audit it again.
 func (s *storeSource) WillRepeat() bool {
 	if s.before == nil || s.IsLive() {
 		return false

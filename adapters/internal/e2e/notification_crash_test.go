@@ -197,7 +197,7 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 		now = now.Add(6 * time.Minute)
 		must(t, e.RunOnce(ctx))
 	}
-	verdict, err := audit.Store(ctx, s, nil)
+	verdict, err := audit.Replay(ctx, s, audit.Options{})
 	must(t, err)
 	if !verdict.OK {
 		t.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)

@@ -86,7 +86,7 @@ func TestCitiesAreSoundAndComplete(t *testing.T) {
 	}
 	for seed := uint64(1); seed <= 12 && len(missing) > 0; seed++ {
 		st, journals, stats := simulate(t, seed, 6, samples(t), procedures.Load)
-		v, err := audit.Store(t.Context(), st, nil)
+		v, err := audit.Replay(t.Context(), st, audit.Options{})
 		if err != nil || !v.OK {
 			t.Fatalf("audit: %+v, %v", v, err)
 		}
@@ -164,7 +164,7 @@ roles: {desk: [desk], vet: [vets]}
 procedures: {lost-dog: {version: 1}}
 `)}}
 	st, journals, _ := simulate(t, 1, 12, town, load)
-	if v, err := audit.Store(t.Context(), st, nil); err != nil || !v.OK {
+	if v, err := audit.Replay(t.Context(), st, audit.Options{}); err != nil || !v.OK {
 		t.Errorf("audit: %+v, %v", v, err)
 	}
 	if !strings.Contains(journals, " found chi  done") || !strings.Contains(journals, " tell ") {

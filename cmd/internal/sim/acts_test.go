@@ -39,7 +39,7 @@ func (*namedActs) atEnd(w *world) {
 	if len(punctual)+len(erased)+len(ruled) == 0 {
 		return
 	}
-	verdict, err := audit.Sealed(w.ctx, w.store, nil, nil, procedures.Calendar)
+	verdict, err := audit.Replay(w.ctx, w.store, audit.Options{Calendars: procedures.Calendar})
 	if w.check(err); !verdict.OK {
 		return // the invariant audit reports that
 	}

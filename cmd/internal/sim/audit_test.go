@@ -43,7 +43,11 @@ func (*soundAudit) atEnd(w *world) {
 	}
 	attachments, err := newApp(w.database()).Attachments(w.database())
 	w.check(err)
-	verdict, err := audit.Sealed(w.ctx, w.store, attachments, w.witness, procedures.Calendar)
+	verdict, err := audit.Replay(w.ctx, w.store, audit.Options{
+		Attachments: attachments,
+		Seals:       w.witness,
+		Calendars:   procedures.Calendar,
+	})
 	w.check(err)
 	if len(verdict.Losses) > 0 && verdict.OK {
 		w.fail("the audit passes although sealed entries are lost")
@@ -93,7 +97,7 @@ func (f *forgery) run(w *world, accepted []string) {
 			return err
 		}
 		defer st.Close()
-		verdict, err := audit.Sealed(w.ctx, st, nil, w.witness, procedures.Calendar)
+		verdict, err := audit.Replay(w.ctx, st, audit.Options{Seals: w.witness, Calendars: procedures.Calendar})
 		if verdict, _ = verdict.Accept(accepted...); err != nil || verdict.OK {
 			return err
 		}

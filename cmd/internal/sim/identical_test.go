@@ -171,7 +171,7 @@ func (p *province) auditEachAlone(step) {
 	for _, name := range p.model.liveWards() {
 		alone := memory.New(memory.Config{Virtual: true})
 		p.check(errorOf(backup.Write(p.ctx, p.engine, alone, backup.Options{District: name})))
-		verdict, err := audit.Store(p.ctx, alone, nil)
+		verdict, err := audit.Replay(p.ctx, alone, audit.Options{})
 		p.check(err)
 		if !verdict.OK {
 			p.fail("ward %s fails its audit: %s", name, deref(verdict.FirstDiscrepancy).English)

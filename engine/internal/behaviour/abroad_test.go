@@ -200,7 +200,7 @@ func (b *borough) work() {
 	b.see(admin.For(b.op).DistrictHistory(ctx))
 	b.see(b.op.Procedure(ctx, "permit", 1))
 	b.see(b.op.Feed(ctx, view.FeedID{}, 100))
-	b.see(audit.For(b.op).Audit(ctx, ""))
+	b.see(audit.For(b.op).Audit(ctx, "", audit.ClientOptions{}))
 	b.see(b.op.Do(ctx, "P1", engine.Command{Actor: "alice", Event: "withdraw"}))
 	for _, kind := range []view.SlipKind{view.SlipReceipt, view.SlipSupplement, view.SlipApology, view.SlipStop, view.SlipControl} {
 		b.see(b.op.Slip(ctx, engine.SlipQuery{Kind: kind, Case: "P1"}))

@@ -115,9 +115,9 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 		t.Errorf("it says %q", got)
 	}
 
-	v, err := audit.Store(t.Context(), c.Store, attachments)
+	v, err := audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
 	if err != nil || !v.OK || v.Attachments != 2 || v.MissingAttachments != 0 {
-		t.Errorf("audit.Store = %+v, %v; want OK with 2 attachments and none missing", v, err)
+		t.Errorf("audit.Replay = %+v, %v; want OK with 2 attachments and none missing", v, err)
 	}
 
 	// Once erased, it is gone from every case that had it.
@@ -129,8 +129,9 @@ func TestAnAttachmentLivesWithItsCase(t *testing.T) {
 			t.Errorf("attachment in %s after the erasure = %q, want «was erased»", district, got)
 		}
 	}
-	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
-		t.Errorf("audit.Store after the erasure = %+v, %v; want OK with no attachment and none missing", v, err)
+	v, err = audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
+	if err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
+		t.Errorf("audit.Replay after the erasure = %+v, %v; want OK with no attachment and none missing", v, err)
 	}
 }
 
@@ -206,15 +207,16 @@ func TestAnAuditReadsAttachments(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	v, err := audit.Store(t.Context(), c.Store, attachments)
+	v, err := audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not the one that was submitted") {
-		t.Errorf("audit.Store finds %+v, %v; want the forged attachment of case %s", v.FirstDiscrepancy, err, a.Case)
+		t.Errorf("audit.Replay finds %+v, %v; want the forged attachment of case %s", v.FirstDiscrepancy, err, a.Case)
 	}
 	if err := attachments.Remove(t.Context(), names[0]); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || v.OK || v.MissingAttachments != 1 {
-		t.Errorf("audit.Store after the removal = %+v, %v; want a failure with one missing attachment", v, err)
+	v, err = audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
+	if err != nil || v.OK || v.MissingAttachments != 1 {
+		t.Errorf("audit.Replay after the removal = %+v, %v; want a failure with one missing attachment", v, err)
 	}
 }
 
@@ -307,8 +309,9 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	if err != nil || back.Name != "Hoa 2.DOCX" || back.SaveAs != a.Number+"-form-2.docx" || back.Type != "application/octet-stream" || back.Close() != nil {
 		t.Errorf("Attachment(form.2) = %+v, %v; want Hoa 2.DOCX, an octet stream saved as %s-form-2.docx that closes without error", back, err, a.Number)
 	}
-	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 2 {
-		t.Errorf("audit.Store = %+v, %v; want OK with 2 attachments", v, err)
+	v, err := audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
+	if err != nil || !v.OK || v.Attachments != 2 {
+		t.Errorf("audit.Replay = %+v, %v; want OK with 2 attachments", v, err)
 	}
 	for _, name := range stored { // the audit reads each of them
 		original, err := attachments.Open(t.Context(), name)
@@ -320,8 +323,9 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 				_, err := io.Copy(w, content)
 				return name, err
 			}))
-			if v, auditErr := audit.Store(t.Context(), c.Store, attachments); err != nil || auditErr != nil || v.OK != (i == 1) {
-				t.Errorf("audit.Store after replacing a file (error: %v) = %+v, %v; want OK: %t", err, v, auditErr, i == 1)
+			v, auditErr := audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
+			if err != nil || auditErr != nil || v.OK != (i == 1) {
+				t.Errorf("audit.Replay after replacing a file (error: %v) = %+v, %v; want OK: %t", err, v, auditErr, i == 1)
 			}
 		}
 	}
@@ -351,8 +355,9 @@ func TestADocumentReceivedOnPaper(t *testing.T) {
 	if got := readAttachment(c, "ward", a.Case, "form"); !strings.Contains(got, "was received on paper") {
 		t.Errorf("attachment reads %q, want «was received on paper»", got)
 	}
-	if v, err := audit.Store(t.Context(), c.Store, attachments); err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
-		t.Errorf("audit.Store = %+v, %v; want OK with no attachment and none missing", v, err)
+	v, err := audit.Replay(t.Context(), c.Store, audit.Options{Attachments: attachments})
+	if err != nil || !v.OK || v.Attachments != 0 || v.MissingAttachments != 0 {
+		t.Errorf("audit.Replay = %+v, %v; want OK with no attachment and none missing", v, err)
 	}
 	o.ID, o.Actor = "two", engine.ActorApplicant
 	if _, err := c.OpenCase(t.Context(), o); err == nil || !strings.Contains(err.Error(), "only an officer") {

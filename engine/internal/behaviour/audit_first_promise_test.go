@@ -16,7 +16,7 @@ import (
 // listedUnder returns the numbers of the cases that a successful audit lists under a check.
 func listedUnder(c *City, check view.Check) (numbers []string) {
 	c.T.Helper()
-	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
+	verdict, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
 	if Must(c.T, err); !verdict.OK {
 		c.T.Fatal(verdict.Verdict.EN)
 	}
@@ -135,7 +135,7 @@ func TestAChainCountsOnlyInTheTotal(t *testing.T) {
 		time.Sleep(time.Minute)
 		k.transfer("west", second, "east")
 
-		verdict, err := audit.Store(t.Context(), k.Store, nil)
+		verdict, err := audit.Replay(t.Context(), k.Store, audit.Options{})
 		Must(t, err)
 		if verdict.Passed.BuckPassing != 1 || verdict.Figures[0].BuckPassing+verdict.Figures[1].BuckPassing != 0 {
 			t.Errorf("the audit has %+v in all, and %+v", verdict.Passed, verdict.Figures)
@@ -162,7 +162,7 @@ func TestTheAuditCountsBuckPassingForTheSenderOnly(t *testing.T) {
 			t.Fatal("the successor has no finding")
 		}
 
-		verdict, err := audit.Store(t.Context(), k.Store, nil)
+		verdict, err := audit.Replay(t.Context(), k.Store, audit.Options{})
 		Must(t, err)
 		counts := map[string]int64{}
 		for _, figures := range verdict.Figures {

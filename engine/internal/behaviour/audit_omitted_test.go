@@ -18,7 +18,7 @@ import (
 // checkOmitted checks that the audit fails, but reports on both districts.
 func (c *damageCity) checkOmitted(counted, omitted int64) view.Audit {
 	c.T.Helper()
-	v, err := audit.Store(c.T.Context(), c.Store, nil)
+	v, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
 	Must(c.T, err)
 	if v.OK || !v.IsUnverified || v.Omitted != omitted || len(v.Figures) != 2 || v.Figures[1].Cases != counted {
 		c.T.Errorf("got %+v; want %d cases counted in the ward, and %d omitted", v, counted, omitted)
@@ -71,7 +71,7 @@ func TestAFailedAuditNamesNoCaseThatMayBeConfidential(t *testing.T) {
 	unreadable := c.Open("")
 	c.damage("garbage", unreadable.Case, 1)
 
-	v, err := audit.For(c.AsOfficer("ward", "chi")).Audit(t.Context(), "")
+	v, err := audit.For(c.AsOfficer("ward", "chi")).Audit(t.Context(), "", audit.ClientOptions{})
 	Must(t, err)
 	text, err := json.Marshal(v)
 	Must(t, err)

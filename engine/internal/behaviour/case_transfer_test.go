@@ -357,7 +357,7 @@ func TestTheAuditChecksATrailAgainstTheOtherDistrict(t *testing.T) {
 		}
 		k.transfer("east", k.open("east", nil), "west")
 
-		verdict, err := audit.Store(t.Context(), k.Store, nil)
+		verdict, err := audit.Replay(t.Context(), k.Store, audit.Options{})
 		Must(t, err)
 		if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, "previous case") {
 			t.Errorf("a forged trail gives %+v", verdict.FirstDiscrepancy)

@@ -230,7 +230,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 				Event: engine.Admit,
 				Input: map[string]any{"officer": "tan", engine.KeyReason: "because"},
 			}))) // a reader's own right
-			v, err := audit.Store(ctx, c.Store, nil)
+			v, err := audit.Replay(ctx, c.Store, audit.Options{})
 			listed := slices.DeleteFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check != view.CheckAdmission })
 			if Must(t, err); len(listed) != 1 || listed[0].By != done.RawEntry.Actor || listed[0].Count != 1 {
 				t.Errorf("the audit lists %+v", listed)
@@ -375,7 +375,7 @@ func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
 		}
 	}
 	audited := func(officer string) int {
-		doc, err := audit.For(with.AsOfficer("ward", officer)).Audit(t.Context(), "")
+		doc, err := audit.For(with.AsOfficer("ward", officer)).Audit(t.Context(), "", audit.ClientOptions{})
 		Must(t, err)
 		return int(doc.Cases)
 	}

@@ -385,7 +385,7 @@ func TestCorrectionsHideNothing(t *testing.T) {
 		if _, counted := w.lateness(); counted != w.carriedOut {
 			r.Fatalf("the report counts %d corrections of %d", counted, w.carriedOut)
 		}
-		verdict, err := audit.Store(r.Context(), w.Store, nil)
+		verdict, err := audit.Replay(r.Context(), w.Store, audit.Options{})
 		if w.must(err); !verdict.OK {
 			r.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)
 		}

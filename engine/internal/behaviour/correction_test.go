@@ -206,7 +206,7 @@ func wantInTimeByReceipt(c *City, id string, received, due time.Time) {
 		c.T.Errorf("the account has unrecorded time from %v, want only from %v", unrecorded, received)
 	}
 
-	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
+	verdict, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
 	Must(c.T, err)
 	tellsGain := func(f view.AuditFinding) bool {
 		return f.Check == view.CheckFirstPromise && strings.Contains(f.Message.EN, "working time gained")

@@ -38,10 +38,10 @@ func wantMarchFigures(c *City, want marchFigures) {
 		Must(c.T, err)
 		check("rows and list", len(overview.Rows), len(late.Cases))
 
-		verdict, err := audit.Store(ctx, c.Store, nil)
+		verdict, err := audit.Replay(ctx, c.Store, audit.Options{})
 		Must(c.T, err)
 		if !verdict.OK {
-			c.T.Fatalf("audit.Store says %q, want OK", verdict.Verdict.EN)
+			c.T.Fatalf("audit.Replay says %q, want OK", verdict.Verdict.EN)
 		}
 		for _, f := range verdict.Figures {
 			if f.District == "ward" {

@@ -201,7 +201,7 @@ func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
 		if got := ask(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", name, got, want)
 		}
-		if doc, err := audit.For(c.newNode(nil).InDistrict("ward-2")).Audit(ctx, ""); err != nil || !doc.Audit.OK {
+		if doc, err := audit.For(c.newNode(nil).InDistrict("ward-2")).Audit(ctx, "", audit.ClientOptions{}); err != nil || !doc.Audit.OK {
 			t.Errorf("%s: the audit: %+v, %v", name, doc, err)
 		}
 	}
@@ -226,14 +226,16 @@ func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 		`"codes":`:      `"continued_by":"ward-0","codes":`, // hides it at sign-in
 	} {
 		Must(t, c.PutItems(ctx, "ward-1", []store.Item{{Kind: kv.Metadata.Kind(), Value: []byte(Replaced(string(value), old, altered))}}))
-		if doc, err := audit.For(c.newNode(nil).InDistrict("ward-1")).Audit(ctx, ""); err != nil || !strings.Contains(doc.Audit.Verdict.EN, "metadata") {
+		doc, err := audit.For(c.newNode(nil).InDistrict("ward-1")).Audit(ctx, "", audit.ClientOptions{})
+		if err != nil || !strings.Contains(doc.Audit.Verdict.EN, "metadata") {
 			t.Errorf("Audit with %s planted says %q, %v; want it to name the metadata", altered, doc.Audit.Verdict.EN, err)
 		}
 	}
 
 	older := Replaced(stored, `"codes":`, `"calendar":"vietnam+ward-1","edition":"2026-09","codes":`)
 	Must(t, kv.Metadata.PutBytes(ctx, c, "ward-1", "", []byte(older)))
-	if doc, err := audit.For(c.newNode(nil).InDistrict("ward-1")).Audit(ctx, ""); err != nil || strings.Contains(doc.Audit.Verdict.EN, "metadata") {
+	doc, err := audit.For(c.newNode(nil).InDistrict("ward-1")).Audit(ctx, "", audit.ClientOptions{})
+	if err != nil || strings.Contains(doc.Audit.Verdict.EN, "metadata") {
 		t.Errorf("Audit with fields that only 0.4.0 wrote says %q, %v; want no fault in the metadata", doc.Audit.Verdict.EN, err)
 	}
 }

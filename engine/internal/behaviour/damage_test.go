@@ -205,7 +205,7 @@ func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted boo
 	if _, err := c.Do(ctx, broken.Case, engine.Command{Event: "pass", Actor: "an"}); !errors.Is(err, engine.ErrCorrupt) {
 		t.Errorf("its command: %v", err)
 	}
-	verdict, err := audit.Store(ctx, c.Store, nil)
+	verdict, err := audit.Replay(ctx, c.Store, audit.Options{})
 	Must(t, err)
 	if found := Deref(verdict.FirstDiscrepancy); found.Case != broken.Case || found.Seq != 1 {
 		t.Errorf("the audit: %+v", found)

@@ -161,7 +161,7 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 	if d.count(desk, view.Query{Report: takenIn}) != 1 || d.count(desk, view.Query{Open: true, Report: takenIn}) != 0 {
 		t.Error("the ended case must be listed, but not as open")
 	}
-	_, err = audit.For(d.Client).Audit(t.Context(), "")
+	_, err = audit.For(d.Client).Audit(t.Context(), "", audit.ClientOptions{})
 	testcity.Must(t, err)
 }
 
@@ -275,7 +275,7 @@ func TestDeskHasItsRightsOnlyAsLongAsTheRegistersGiveThem(t *testing.T) {
 			if err := d.send(c.home, "binh", opened.Number, "give"); c.isKept && err != nil || !c.isKept && !errors.Is(err, engine.ErrNotFound) {
 				t.Errorf("the hand-over: %v", err)
 			}
-			_, err := audit.For(d.InDistrict("")).Audit(t.Context(), opened.Case)
+			_, err := audit.For(d.InDistrict("")).Audit(t.Context(), opened.Case, audit.ClientOptions{})
 			testcity.Must(t, err)
 		})
 	}

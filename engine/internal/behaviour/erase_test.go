@@ -40,9 +40,9 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	if after := len(c.Entries("police", child)); after != before {
 		t.Errorf("the child was told again: %d entries, then %d", before, after)
 	}
-	verdict, err := audit.Store(t.Context(), c.Store, nil)
+	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	if err != nil || !verdict.OK || verdict.Erased != 2 || a.RawEntry.Seq == 0 {
-		t.Errorf("audit.Store = %+v, %v; want OK with 2 erased values, and an entry for the erasure", verdict, err)
+		t.Errorf("audit.Replay = %+v, %v; want OK with 2 erased values, and an entry for the erasure", verdict, err)
 	}
 	for _, found := range verdict.Findings {
 		if found.District == "police" && found.By != "the engine" {

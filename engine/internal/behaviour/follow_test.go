@@ -79,10 +79,10 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	if err != nil || out[0].Kind != store.Won {
 		t.Fatalf("Commit of the forgery = %+v, %v; want Won", out, err)
 	}
-	v, err := audit.Store(t.Context(), c.Store, nil)
+	v, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case ||
 		v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
-		t.Errorf("audit.Store finds %+v, %v; want a discrepancy in case %s about the state of the previous case", v.FirstDiscrepancy, err, o.Case)
+		t.Errorf("audit.Replay finds %+v, %v; want a discrepancy in case %s about the state of the previous case", v.FirstDiscrepancy, err, o.Case)
 	}
 }
 

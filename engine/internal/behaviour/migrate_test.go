@@ -284,7 +284,7 @@ func migrateAndCheck(c *City, from, to int) view.Migration {
 
 // isMigrationListed reports whether the audit asks for an explanation of time that a migration gained in a case.
 func isMigrationListed(c *City, number string, from, to int) bool {
-	verdict, err := audit.Store(c.T.Context(), c.Store, nil)
+	verdict, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
 	Must(c.T, err)
 	return slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
 		isNamed := strings.Contains(f.Message.EN, fmt.Sprintf("from version %d to %d, ", from, to))
@@ -441,8 +441,8 @@ func TestTheAuditSurvivesARewording(t *testing.T) {
 		_, err = admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(Replaced(string(p.File), "| Check", "| Check well"))})
 		Must(t, err)
 	}
-	if v, err := audit.Store(t.Context(), c.Store, nil); err != nil || !v.OK {
-		t.Errorf("audit.Store after the rewording: error %v, verdict:\n%s\nwant OK", err, render.Text(v, "en"))
+	if v, err := audit.Replay(t.Context(), c.Store, audit.Options{}); err != nil || !v.OK {
+		t.Errorf("audit.Replay after the rewording: error %v, verdict:\n%s\nwant OK", err, render.Text(v, "en"))
 	}
 }
 
@@ -483,7 +483,7 @@ func TestOnlyAnAdministratorMigrates(t *testing.T) {
 		t.Errorf("entry of the migration = %+v, want it by gam, with the reason given", e)
 	}
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 8))) // past the first due
-	audit, err := audit.For(c.Client).Audit(t.Context(), "")
+	audit, err := audit.For(c.Client).Audit(t.Context(), "", audit.ClientOptions{})
 	if Must(t, err); !strings.Contains(render.Text(audit, "en"), "by «gam»: migrated «permit» from version 1 to 2") {
 		t.Errorf("Audit says:\n%s\nwant it to name gam's migration from version 1 to 2", render.Text(audit, "en"))
 	}
@@ -638,9 +638,9 @@ func TestTheAuditNamesAMigrationThatGivesARenamedStepMoreTime(t *testing.T) {
 	Must(t, ErrOf(migrateMapped(c, map[string]string{"sign": "approve"})))
 	c.Act(id, "pass", "an")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
-	verdict, err := audit.Store(t.Context(), c.Store, nil)
+	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	if Must(t, err); !strings.Contains(render.Text(verdict, "en"), "migrated «permit» from version 1 to 2") {
-		t.Errorf("audit.Store says:\n%s\nwant it to name the migration from version 1 to 2", render.Text(verdict, "en"))
+		t.Errorf("audit.Replay says:\n%s\nwant it to name the migration from version 1 to 2", render.Text(verdict, "en"))
 	}
 }
 
@@ -670,7 +670,7 @@ func TestAWaivedStepIsListedByTheAudit(t *testing.T) {
 		if Must(t, err); !strings.Contains(render.Text(doc, "en"), x.want) {
 			t.Errorf("%s, after %q: no %q in\n%s", x.amendments, x.moves, x.want, render.Text(doc, "en"))
 		}
-		v, err := audit.Store(t.Context(), c.Store, nil)
+		v, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 		Must(t, err)
 		const waiver = "by «gam»: migrated «permit» from version 1 to 2, and waived the step «sign»; cases: 1"
 		if strings.Contains(x.want, "waived") != strings.Contains(render.Text(v, "en"), waiver) {

@@ -297,10 +297,10 @@ func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
 
 		victim := map[string]string{"ward": c.id, "police": c.requests["view"]}[loss.district]
 		Must(t, ErrOf(c.Store.Erase(t.Context(), loss.district, uuid.MustParse(victim), math.MaxInt64, loss.name)))
-		verdict, err := audit.Store(t.Context(), c.Store, nil)
+		verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 		Must(t, err)
 		if found := Deref(verdict.FirstDiscrepancy); found.Case != victim {
-			t.Errorf("audit.Store finds %+v, want the loss of %v in case %s", found, loss, victim)
+			t.Errorf("audit.Replay finds %+v, want the loss of %v in case %s", found, loss, victim)
 		}
 		for _, district := range []string{"", loss.district} {
 			checkBackupWarnings(c.City, district, c.CaseOf(loss.district, victim).Number)

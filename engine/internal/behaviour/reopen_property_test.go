@@ -75,7 +75,7 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 		if len(f.DistrictLog("ward"))+len(f.DistrictLog("police")) != written {
 			r.Fatalf("a repeated message has an effect: %s", EntryKinds(f.Entries("ward", f.id)))
 		}
-		verdict, err := audit.Store(r.Context(), w.Store, nil)
+		verdict, err := audit.Replay(r.Context(), w.Store, audit.Options{})
 		if w.must(err); !verdict.OK {
 			r.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)
 		}

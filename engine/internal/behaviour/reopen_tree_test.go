@@ -164,7 +164,7 @@ func TestTheAuditListsAReopeningThatUndoesLateness(t *testing.T) {
 		f.inChild(1, "agree", Monday.Add(time.Hour))
 		f.inChild(0, engine.Reopen, Monday.AddDate(0, 0, days))
 		f.do("", confirm("chi", Monday.AddDate(0, 0, days)))
-		v, err := audit.Store(t.Context(), f.Store, nil)
+		v, err := audit.Replay(t.Context(), f.Store, audit.Options{})
 		Must(t, err)
 		var got []string
 		for _, x := range v.Findings {

@@ -338,8 +338,8 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 			l.checkChargedTime(a)
 		}
 		for i := range l.stores {
-			if v, err := audit.Store(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {
-				r.Fatalf("audit.Store finds %+v, %v; want no discrepancy", v.FirstDiscrepancy, err)
+			if v, err := audit.Replay(r.Context(), l.stores[i], audit.Options{}); err != nil || !v.OK && v.Entries > 0 {
+				r.Fatalf("audit.Replay finds %+v, %v; want no discrepancy", v.FirstDiscrepancy, err)
 			}
 		}
 	})

@@ -216,10 +216,10 @@ func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
 	if child := c.Row("ward", parent).Children[0]; child.EndState != "silent" || child.IsSilent {
 		t.Fatalf("the forgery failed: %+v", child)
 	}
-	v, err := audit.Store(t.Context(), s, nil)
+	v, err := audit.Replay(t.Context(), s, audit.Options{})
 	Must(t, err)
 	if v.OK || !strings.Contains(v.FirstDiscrepancy.Message.EN, "silence") {
-		t.Errorf("audit.Store finds %+v, want a discrepancy about silence", v.FirstDiscrepancy)
+		t.Errorf("audit.Replay finds %+v, want a discrepancy about silence", v.FirstDiscrepancy)
 	}
 }
 

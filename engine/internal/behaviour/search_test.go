@@ -117,7 +117,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	c.MustBackUp(backup.Options{}).CheckAudit()
 
 	Must(t, ErrOf(c.Store.Erase(ctx, "ward", uuid.MustParse(sign), math.MaxInt64)))
-	if verdict, err := audit.Store(ctx, c.Store, nil); err == nil && verdict.OK {
+	if verdict, err := audit.Replay(ctx, c.Store, audit.Options{}); err == nil && verdict.OK {
 		t.Error("the audit passes although a case can no longer be found")
 	}
 }

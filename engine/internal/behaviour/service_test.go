@@ -360,7 +360,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	}
 	Must(t, do(trusted, "chi", "sign"))
 
-	audit, err := audit.Store(t.Context(), p.Store, nil)
+	audit, err := audit.Replay(t.Context(), p.Store, audit.Options{})
 	Must(t, err)
 	if !audit.OK || !slices.ContainsFunc(audit.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckService && f.Count == 3 }) {
 		t.Errorf("the audit: %+v", audit)

@@ -68,7 +68,7 @@ func (s *storm) check(ctx context.Context) error {
 
 // audit audits the store: every row must agree with the fold of its journal.
 func (s *storm) audit(ctx context.Context, st *postgres.Store, when string) {
-	v, err := audit.Store(ctx, st, nil)
+	v, err := audit.Replay(ctx, st, audit.Options{})
 	if err != nil || !v.OK {
 		s.ledger.fault("audit %s: %+v %v", when, v.FirstDiscrepancy, err)
 	}

@@ -179,7 +179,10 @@ func (o *office) onBothStores(check func(store.Store)) {
 func (o *office) lists(want ...string) {
 	o.Helper()
 	o.onBothStores(func(s store.Store) {
-		v, err := audit.Sealed(o.Context(), s, nil, o.seals, func(string) (*calendar.Calendar, error) { return vietnam() })
+		v, err := audit.Replay(o.Context(), s, audit.Options{
+			Seals:     o.seals,
+			Calendars: func(string) (*calendar.Calendar, error) { return vietnam() },
+		})
 		must(o, err)
 		var got []string
 		for _, f := range expect(o, v, "").Findings {

@@ -25,7 +25,7 @@ func TestADistrictCannotHideThatItUsesKeys(t *testing.T) {
 	testcity.AnotherNode(t, auditCopy, nil).CheckAudit()
 
 	testcity.Must(t, kv.Keys.Delete(t.Context(), c.Store, "ward", ""))
-	verdict, err := audit.Store(t.Context(), c.Store, nil)
+	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	testcity.Must(t, err)
 	if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, "keys") {
 		t.Errorf("the audit found %+v, want the missing item", verdict.FirstDiscrepancy)

@@ -335,7 +335,7 @@ var frauds = []attack{
 				}
 				return change(path)
 			}))
-			v, err := audit.Store(s.Context(), s.store, attachments)
+			v, err := audit.Replay(s.Context(), s.store, audit.Options{Attachments: attachments})
 			must(s, err)
 			return v
 		}

@@ -84,7 +84,7 @@ func TestTheAuditOfACaseVerifiesTheDefinitionsThatItUses(t *testing.T) {
 				t.Fatalf("the whole audit finds %v, want the altered definition", whole)
 			}
 
-			one, err := audit.For(w.engine.Operator()).Audit(t.Context(), id("a"))
+			one, err := audit.For(w.engine.Operator()).Audit(t.Context(), id("a"), audit.ClientOptions{})
 			must(t, err)
 			switch got := one.FirstDiscrepancy; {
 			case isUsed && (got == nil || got.English != whole.English):

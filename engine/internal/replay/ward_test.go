@@ -261,7 +261,7 @@ func (a archive) Seals(district string) ([]seal.Kept, error) { return a[district
 // auditOf audits a store against seals, which may be nil.
 func auditOf(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
 	t.Helper()
-	v, err := audit.Sealed(t.Context(), s, nil, seals, nil)
+	v, err := audit.Replay(t.Context(), s, audit.Options{Seals: seals})
 	must(t, err)
 	return v
 }

@@ -19,7 +19,7 @@ import (
 func (c *City) CheckAudit() {
 	c.T.Helper()
 	for try := 0; ; try++ {
-		v, err := audit.Store(context.WithoutCancel(c.T.Context()), c.Store, nil)
+		v, err := audit.Replay(context.WithoutCancel(c.T.Context()), c.Store, audit.Options{})
 		if err != nil {
 			c.T.Fatal(err)
 		}

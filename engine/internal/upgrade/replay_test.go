@@ -20,7 +20,11 @@ import (
 // replay decides every entry of a fixture's store again, and compares the history with the release's
 // seals. It returns an error for a discrepancy, a district without seals, or a missing attachment.
 func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
-	audit, err := audit.Sealed(t.Context(), s, f.files(), f.seals, procedures.Calendar)
+	audit, err := audit.Replay(t.Context(), s, audit.Options{
+		Attachments: f.files(),
+		Seals:       f.seals,
+		Calendars:   procedures.Calendar,
+	})
 	switch {
 	case err != nil:
 		return audit, err

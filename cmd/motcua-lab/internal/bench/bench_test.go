@@ -93,7 +93,7 @@ func TestACopyIsACase(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	v, err := audit.Store(t.Context(), s, nil)
+	v, err := audit.Replay(t.Context(), s, audit.Options{})
 	if err != nil || !v.OK || v.Cases != 320 || v.Entries != 320+120 {
 		t.Errorf("audit: %+v, %v", v, err)
 	}

@@ -166,10 +166,10 @@ func TestAnAuditSaysWhichAccountsLackARequest(t *testing.T) {
 
 	unrecomputed := func(s store.Store) (count int64) {
 		t.Helper()
-		verdict, err := audit.Store(t.Context(), s, nil)
+		verdict, err := audit.Replay(t.Context(), s, audit.Options{})
 		Must(t, err)
 		if !verdict.OK {
-			t.Fatalf("audit.Store says %q, want OK", verdict.Verdict.EN)
+			t.Fatalf("audit.Replay says %q, want OK", verdict.Verdict.EN)
 		}
 		for _, found := range verdict.Findings {
 			if found.Check == view.CheckSummary {
@@ -197,7 +197,7 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 	passes := func(s store.Store, row store.Summary) bool {
 		t.Helper()
 		Must(t, s.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{row}))
-		verdict, err := audit.Store(t.Context(), s, nil)
+		verdict, err := audit.Replay(t.Context(), s, audit.Options{})
 		Must(t, err)
 		return verdict.OK
 	}
@@ -254,7 +254,7 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 	}
 
 	// The request's journal is there, so the verdict must not suggest that it is missing.
-	verdict, err := audit.Store(t.Context(), c.Store, nil)
+	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	Must(t, err)
 	saysRecomputed := func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, "were recomputed and differ") }
 	if !slices.ContainsFunc(verdict.Findings, saysRecomputed) {
