@@ -142,7 +142,7 @@ func ExampleClient_DoEach() {
 			continue
 		}
 		check(outcome.Err)
-		fmt.Println(key, "has entry", outcome.Result.RawEntry.Seq)
+		fmt.Println(key, "has entry", outcome.Result.Seq)
 	}
 	// Output:
 	// A-1 has entry 2
@@ -242,7 +242,9 @@ func ExampleClient_Do() {
 	for range 2 {
 		result, err := alice.Do(ctx, "PP-1", engine.Command{ID: "validate PP-1", Event: "validate"})
 		check(err)
-		fmt.Printf("now in %s, replayed: %t\n", result.RawEntry.To, result.Replayed)
+		answer, err := alice.Describe(ctx, result)
+		check(err)
+		fmt.Printf("now in %s, replayed: %t\n", answer.State, result.Replayed)
 	}
 
 	// Only the inspector may grant the permit.

@@ -67,7 +67,7 @@ func (req *request) postCommand() error {
 	// The user returns to the list from which they came, or else to the case. The query is for doneBanner.
 	list, params := parseListURL(form.Get("from"))
 	params.Set("done", result.Number)
-	params.Set("seq", strconv.FormatInt(result.RawEntry.Seq, 10))
+	params.Set("seq", strconv.FormatInt(result.Seq, 10))
 	return req.redirect(cmp.Or(list, caseURL(result.Number)) + "?" + params.Encode())
 }
 
@@ -93,7 +93,7 @@ func (req *request) claimFor(ref string, move engine.Command) (base string) {
 	if err != nil {
 		return move.Base
 	}
-	claimed, _ := req.client.AtEntry(claim.Case, claim.RawEntry.Seq).Case(req.ctx(), ref)
+	claimed, _ := req.client.AtEntry(claim.Case, claim.Seq).Case(req.ctx(), ref)
 	return cmp.Or(claimed.Base, move.Base)
 }
 
@@ -305,7 +305,7 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 
 	// The engine has answered with the entry of an earlier command. If that was taken back, the user would be told of a
 	// move that no longer holds.
-	for entry, err := range audit.For(req.client).Journal(req.ctx(), result.Case, result.RawEntry.Seq) {
+	for entry, err := range audit.For(req.client).Journal(req.ctx(), result.Case, result.Seq) {
 		if errors.Is(err, engine.ErrNotFound) {
 			// The user cannot see the case, as after receiving it for another district, and can take nothing back.
 			return false, nil
@@ -313,7 +313,7 @@ func (req *request) isStaleID(result *engine.Result, cmdErr error) (bool, error)
 		if err != nil {
 			return false, err
 		}
-		if entry.TakesBack == result.RawEntry.Seq {
+		if entry.TakesBack == result.Seq {
 			return true, nil
 		}
 	}

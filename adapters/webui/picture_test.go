@@ -169,7 +169,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 			t.Errorf("status %d, or the page tells of a case elsewhere", got.Code)
 		}
 	}
-	if c, err := p.Operator().Case(t.Context(), a.Case); err != nil || c.Seq != a.RawEntry.Seq {
+	if c, err := p.Operator().Case(t.Context(), a.Case); err != nil || c.Seq != a.Seq {
 		t.Errorf("the case was moved: %+v, %v", c.Seq, err)
 	}
 }

@@ -483,11 +483,17 @@ func (req *request) postReception() error {
 // redirectToReceipt leads from a posted opening to its receipt, or to the case if there is none to print yet. Unless
 // the opening issued the receipt or the user chose to check the case later, it first tries the move that issues it. At
 // the counter these are one act, so the case need not be claimed first.
-func (req *request) redirectToReceipt(opened engine.Result) (err error) {
+func (req *request) redirectToReceipt(result engine.Result) error {
+	competent := req.competent()
+	opened, err := competent.client.Describe(req.ctx(), result)
+	if err != nil {
+		return err
+	}
+
 	form := req.r.PostForm
-	hasReceipt := slices.Contains(opened.RawEntry.Issued, procedure.Receipt)
+	hasReceipt := slices.Contains(opened.Entry.Slips, procedure.Receipt)
 	if !hasReceipt && form.Get("later") == "" {
-		if hasReceipt, err = req.competent().issueReceipt(opened.RawEntry.Opening); err != nil {
+		if hasReceipt, err = competent.issueReceipt(&opened.Case); err != nil {
 			return err
 		}
 	}
@@ -575,8 +581,8 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 // issueReceipt makes the move that issues the receipt of a new case, and reports whether it
 // succeeded. If the move is refused, for example because it needs input, it is left for the
 // case page.
-func (req *request) issueReceipt(opening *casefile.Opening) (bool, error) {
-	doc, err := req.client.Procedure(req.ctx(), opening.Procedure, opening.Version)
+func (req *request) issueReceipt(opened *view.Case) (bool, error) {
+	doc, err := req.client.Procedure(req.ctx(), opened.Procedure, opened.Version)
 	if err != nil {
 		return false, err
 	}
@@ -587,8 +593,8 @@ func (req *request) issueReceipt(opening *casefile.Opening) (bool, error) {
 	}
 
 	// The id depends only on the case, so a form that is sent twice makes the move once.
-	cmd := engine.Command{ID: opening.Case + "/" + event, Event: event}
-	_, err = req.client.Do(req.ctx(), opening.Case, cmd)
+	cmd := engine.Command{ID: opened.ID + "/" + event, Event: event}
+	_, err = req.client.Do(req.ctx(), opened.ID, cmd)
 	if errors.Is(err, engine.ErrRefused) {
 		return false, nil
 	}

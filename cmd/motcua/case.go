@@ -135,7 +135,7 @@ func (s *session) warnIfResultIsPast(ctx context.Context, result *engine.Result)
 		return // the command is durable, and must not fail for lack of a warning
 	}
 	if !result.Replayed {
-		s.warnIfPast(s.commandAt, result.RawEntry.At, zone)
+		s.warnIfPast(s.commandAt, result.At, zone)
 	}
 }
 

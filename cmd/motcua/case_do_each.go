@@ -217,7 +217,7 @@ type caseAnswer struct {
 
 func newCaseAnswer(typed string, r engine.BatchResult, lang i18n.Lang) caseAnswer {
 	if r.Err == nil {
-		return caseAnswer{Case: typed, Seq: &r.Result.RawEntry.Seq, isReplay: r.Result.Replayed}
+		return caseAnswer{Case: typed, Seq: &r.Result.Seq, isReplay: r.Result.Replayed}
 	}
 	refusal := view.RefusalDetail{Code: errorCode(r.Err), Reason: i18n.ErrorText(r.Err).In(lang)}
 	if refused, ok := errors.AsType[*errs.RefusedError](r.Err); ok {

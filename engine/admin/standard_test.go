@@ -303,10 +303,10 @@ func TestAChildInAWardThatWasDownGetsTheVersionOfTheStandard(t *testing.T) {
 	db.Inject(storetest.Fault{})
 
 	// The request arrives before any background work has reconciled the ward.
-	request := &scheduler.Message{From: record.CaseKey("asker", opened.Case), Entry: opened.RawEntry}
+	request := &scheduler.Message{From: record.CaseKey("asker", opened.Case), Entry: core.Unwrap(opened)}
 	Must(t, ErrOf(core.Unwrap(p.Engine).Node.Scheduler.Courier().Deliver(t.Context(), request)))
 
-	if child := p.Row("b", opened.RawEntry.ChildRequests[0].ID); child.Version != 5 {
+	if child := p.Row("b", core.Unwrap(opened).ChildRequests[0].ID); child.Version != 5 {
 		t.Errorf("the child has version %d, want 5", child.Version)
 	}
 	p.skipTo(3)

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -30,7 +31,7 @@ func TestOnlyOneOfTwoSimultaneousReplacementsGetsTheReceipt(t *testing.T) {
 	j.connect(withoutFollowers{db})
 	rival, err := j.clerk().OpenCase(t.Context(), opening)
 	j.ok(err)
-	j.want("the origin of the later one", rival.RawEntry.Opening.Origin.Number, j.filed.Number)
+	j.want("the origin of the later one", core.Unwrap(rival).Opening.Origin.Number, j.filed.Number)
 	j.connect(db)
 
 	j.want("the code of the earlier one", j.printed().Code, j.filed.Code)

@@ -113,7 +113,11 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 		req.command.Base = read.Base
 	}
 
-	return r.printReplay(client.Do(ctx, c.id, req.command))
+	result, err := client.Do(ctx, c.id, req.command)
+	if err != nil {
+		return err
+	}
+	return r.printReplay(ctx, result)
 }
 
 // request is what the words of a command's line ask for.
@@ -215,16 +219,22 @@ func (r *runner) openCase(ctx context.Context, req *request) error {
 	if r.caseByID(result.Case) == nil {
 		r.cases = append(r.cases, &namedCase{name: req.caseName, id: result.Case, district: result.District})
 	}
-	return r.printReplay(result, nil)
+	return r.printReplay(ctx, result)
 }
 
 // printReplay prints the first answer if the command had been accepted before.
-func (r *runner) printReplay(result engine.Result, err error) error {
-	if err != nil {
-		return err
+func (r *runner) printReplay(ctx context.Context, result engine.Result) error {
+	if !result.Replayed {
+		return nil
 	}
-	if result.Replayed {
-		fmt.Fprintf(&r.out, "  answered before: %s\n", r.describe(&result.RawEntry))
+
+	for entry, err := range audit.For(r.client.InDistrict(result.District)).Journal(ctx, result.Case, result.Seq-1) {
+		if err != nil {
+			return err
+		}
+		if entry.Seq == result.Seq {
+			fmt.Fprintf(&r.out, "  answered before: %s\n", r.describe(&entry))
+		}
 	}
 	return nil
 }

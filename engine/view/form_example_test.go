@@ -39,7 +39,12 @@ func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	if r.Method == http.MethodPost {
 		opened, err := f.OpenCase(r.Context(), opening)
-		fmt.Fprintln(w, "opened, now at", opened.RawEntry.To, err)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusUnprocessableEntity)
+			return
+		}
+		answer, err := f.Describe(r.Context(), opened)
+		fmt.Fprintln(w, "opened, now at", answer.Entry.To, err)
 		return
 	}
 

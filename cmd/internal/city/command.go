@@ -54,7 +54,8 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 		return false
 	}
 
-	entry := &result.RawEntry
+	entry, err := p.city.entryOf(result)
+	p.must(err)
 	p.noteMove(option, &cmd, entry)
 	if len(entry.ChildRequests) > 0 || entry.Outcome != "" {
 		p.must(p.city.sweep()) // delivers the requests for child cases, or the outcome, at once

@@ -2,11 +2,13 @@ package city
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
@@ -28,6 +30,20 @@ type observation struct {
 	Due      time.Time
 	Timers   []sla.Timer
 	Children []casefile.Child
+}
+
+// entryOf reads the entry that a command has made.
+func (c *City) entryOf(result engine.Result) (*casefile.Entry, error) {
+	for rec, err := range c.Store.Journal(c.ctx, result.District, uuid.MustParse(result.Case), result.Seq-1) {
+		if err != nil {
+			return nil, err
+		}
+		if rec.Seq == result.Seq {
+			_, entry, err := casefile.DecodeEntry(rec.Bytes)
+			return &entry, err
+		}
+	}
+	return nil, fmt.Errorf("case %s has no entry %d", result.Number, result.Seq)
 }
 
 // catchUp applies the entries that were written since the last call to p.file. It reads the store, because a client

@@ -66,7 +66,12 @@ func (c *City) transfer(from casefile.CaseRef, move storyMove) (casefile.CaseRef
 		return from, err
 	}
 	c.stats.Accepted++
-	return result.RawEntry.TransferredTo, c.sweep()
+
+	entry, err := c.entryOf(result)
+	if err != nil {
+		return from, err
+	}
+	return entry.TransferredTo, c.sweep()
 }
 
 // followFirstTransfer returns the case that continues the first transferred one of errandProcedure, or nil.

@@ -586,7 +586,7 @@ func (w *world) sendBatch(s step) {
 		}
 		seen := w.cases[labels[i]]
 		w.sent = append(w.sent, &write{
-			step: s, label: labels[i], seen: seen, index: w.index, isAccepted: true, caseID: r.Result.Case, seq: r.Result.RawEntry.Seq,
+			step: s, label: labels[i], seen: seen, index: w.index, isAccepted: true, caseID: r.Result.Case, seq: r.Result.Seq,
 			request: request{
 				by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + seen.ID + "/commands",
 				header: map[string]string{"Idempotency-Key": cmd.ID + "/" + seen.ID, "If-Match": strconv.Quote(seen.Base)},

@@ -56,7 +56,10 @@ func TestAFormBecomesACommand(t *testing.T) {
 
 	posted.Set("reason", "The site plan has no scale")
 	result, err := alice.Do(ctx, reference, commandOf(option, posted))
-	if err != nil || result.RawEntry.To != "invalid" {
-		t.Errorf("Do with a reason = %+v, %v; want a move to the state «invalid»", result, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if answer, err := alice.Describe(ctx, result); err != nil || answer.Entry.To != "invalid" {
+		t.Errorf("Do with a reason = %+v, %v; want a move to the state «invalid»", answer.Entry, err)
 	}
 }

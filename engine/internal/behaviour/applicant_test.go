@@ -126,7 +126,7 @@ func TestAVoidedCaseOfACommonNameIsReplacedUnderAnotherProcedureAfterAMerger(t *
 	o.ID, o.Procedure = "", "licence"
 	replacement, err := merged.OpenCase(t.Context(), o)
 	Must(t, err)
-	if got := replacement.RawEntry.Opening.Follows; got != mistake {
+	if got := entryOf(replacement).Opening.Follows; got != mistake {
 		t.Errorf("the replacement follows %q, want %s", got, mistake)
 	}
 	c.CheckAudit()

@@ -67,8 +67,8 @@ func (c assigningCity) open(opening engine.Opening, want string) string {
 
 func (c assigningCity) wantOfficer(result engine.Result, want string) {
 	c.T.Helper()
-	if got := result.RawEntry.Holder.Officer; got != want {
-		c.T.Errorf("after %s, the officer is %q, want %q", result.RawEntry.Event, got, want)
+	if got := entryOf(result).Holder.Officer; got != want {
+		c.T.Errorf("after %s, the officer is %q, want %q", entryOf(result).Event, got, want)
 	}
 }
 
@@ -104,15 +104,15 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	// Binh would win the tie in the office, but may not sign what he has passed.
 	passed := c.MustDo(id, "pass", "binh", Monday.Add(time.Hour))
 	c.wantOfficer(passed, "chi")
-	if passed.RawEntry.TakenFrom != "an" {
-		t.Errorf("the case is taken from %q", passed.RawEntry.TakenFrom)
+	if entryOf(passed).TakenFrom != "an" {
+		t.Errorf("the case is taken from %q", entryOf(passed).TakenFrom)
 	}
 
 	// The case officer prevails over the rule, by which An would win the tie.
 	back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "thiếu"}}
 	returned, err := c.Do(t.Context(), id, back)
 	Must(t, err)
-	if holder := returned.RawEntry.Holder; holder.Officer != "binh" || !holder.Returned || holder.AutoAssigned {
+	if holder := entryOf(returned).Holder; holder.Officer != "binh" || !holder.Returned || holder.AutoAssigned {
 		t.Errorf("the case goes back to %+v", holder)
 	}
 	c.CheckAudit()
@@ -189,7 +189,7 @@ func TestCasesThatComeTogetherAreSharedOut(t *testing.T) {
 
 	load := map[string]int{}
 	for _, result := range results {
-		load[result.RawEntry.Holder.Officer]++
+		load[entryOf(result).Holder.Officer]++
 	}
 	if load["an"] != 5 || load["binh"] != 5 {
 		t.Errorf("the cases go to %v", load)
@@ -200,7 +200,7 @@ func TestAReplayChecksOnlyThatTheAssigneeWasEligible(t *testing.T) {
 	c := newAssigningCity(t)
 	id := c.open(deskOpening(""), "an")
 	before := c.Row("ward", id)
-	entry := c.MustDo(id, "pass", "an", Monday).RawEntry
+	entry := entryOf(c.MustDo(id, "pass", "an", Monday))
 
 	node := core.Unwrap(c.Engine).Node
 	state, err := node.Registers.Refresh(t.Context(), "ward")

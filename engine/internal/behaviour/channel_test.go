@@ -22,7 +22,7 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 	if _, err := through(auth.WithToken); err != nil {
 		t.Fatal(err)
 	}
-	if a, err := through(auth.SignedIn); err != nil || !a.Replayed || a.RawEntry.Channel != auth.WithToken {
+	if a, err := through(auth.SignedIn); err != nil || !a.Replayed || entryOf(a).Channel != auth.WithToken {
 		t.Errorf("the same command, sent again from elsewhere: %+v, %v", a, err)
 	}
 	cmd.ID = "2"

@@ -216,8 +216,8 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 				t.Errorf("the auditor is offered %+v", possible)
 			}
 			done, err := client.Do(ctx, id, admit)
-			if Must(t, err); done.RawEntry.Actor != cmp.Or(actor, name) {
-				t.Errorf("the entry names %q", done.RawEntry.Actor)
+			if Must(t, err); entryOf(done).Actor != cmp.Or(actor, name) {
+				t.Errorf("the entry names %q", entryOf(done).Actor)
 			}
 			Must(t, ErrOf(client.Describe(ctx, done)))
 			doc, err := moi.Case(ctx, id)
@@ -232,7 +232,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			}))) // a reader's own right
 			v, err := audit.Replay(ctx, c.Store, audit.Options{})
 			listed := slices.DeleteFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check != view.CheckAdmission })
-			if Must(t, err); len(listed) != 1 || listed[0].By != done.RawEntry.Actor || listed[0].Count != 1 {
+			if Must(t, err); len(listed) != 1 || listed[0].By != entryOf(done).Actor || listed[0].Count != 1 {
 				t.Errorf("the audit lists %+v", listed)
 			}
 		})
@@ -286,7 +286,7 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 		opened, err := p.OpenCase(t.Context(), o)
 		Must(t, err)
 		secrets = append(secrets, opened.Case, opened.Number)
-		if opened.RawEntry.Opening.Follows == "" { // a follower keeps the exclusion
+		if entryOf(opened).Opening.Follows == "" { // a follower keeps the exclusion
 			Must(t, ErrOf(p.Do(t.Context(), opened.Case, engine.Command{
 				Event: engine.Exclude, Actor: "an",
 				Input: map[string]any{"officer": "binh", engine.KeyReason: "because"},
@@ -436,8 +436,8 @@ func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
 			t.Errorf("opening with procedure, key and predecessor %q = %v, want ErrInvalid", x, err)
 		}
 	}
-	if again, err := open("secret", "", ""); err != nil || again.RawEntry.Opening.Follows != "" {
-		t.Errorf("the applicant's next case is %+v: %v", again.RawEntry.Opening, err)
+	if again, err := open("secret", "", ""); err != nil || entryOf(again).Opening.Follows != "" {
+		t.Errorf("the applicant's next case is %+v: %v", entryOf(again).Opening, err)
 	}
 }
 

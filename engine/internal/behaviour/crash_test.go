@@ -144,7 +144,7 @@ func load(db string) error {
 				a, err := act(ctx, e)
 				if err == nil {
 					line.Lock()
-					fmt.Printf("%s %s %s %d\n", a.Command, a.District, a.Case, a.RawEntry.Seq)
+					fmt.Printf("%s %s %s %d\n", a.Command, a.District, a.Case, a.Seq)
 					line.Unlock()
 				}
 			}

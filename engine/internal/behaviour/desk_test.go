@@ -216,7 +216,7 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 	byOperator.Actor = "near:an"
 	again, err := d.OpenCase(t.Context(), byOperator)
 	testcity.Must(t, err)
-	if follows := again.RawEntry.Opening.Follows; follows != withdrawn.Case {
+	if follows := entryOf(again).Opening.Follows; follows != withdrawn.Case {
 		t.Errorf("a refiling that the desk has recorded follows %q", follows)
 	}
 	testcity.Must(t, d.send("ward", "an", again.Case, "withdraw"))

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -72,7 +73,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("the-opening").Case
 	again, err := c.OpenCase(t.Context(), PermitOpening("the-opening"))
-	if err != nil || again.Case != id || !again.Replayed || again.RawEntry.Seq != 1 {
+	if err != nil || again.Case != id || !again.Replayed || again.Seq != 1 {
 		t.Fatalf("opened again: %+v, %v", again, err)
 	}
 	cmd := engine.Command{ID: "the-pass", Event: "pass", Actor: "an", At: Monday.Add(time.Hour)}
@@ -83,7 +84,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
 	cmd.At, cmd.Base = Monday.Add(3*time.Hour), c.BaseAt(id, 1) // neither is part of its content
 	second, err := c.Do(t.Context(), id, cmd)
-	if err != nil || !second.Replayed || second.RawEntry.Seq != first.RawEntry.Seq || second.RawEntry.To != "sign" {
+	if err != nil || !second.Replayed || second.Seq != first.Seq || entryOf(second).To != "sign" {
 		t.Fatalf("again: %+v, %v", second, err)
 	}
 	cmd.Actor = "binh"
@@ -115,7 +116,7 @@ func TestARefusedIDMaySucceedLater(t *testing.T) {
 	}
 	c.MustDo(id, "pass", "an", Monday.Add(2*time.Hour))
 	cmd.At = Monday.Add(3 * time.Hour)
-	if a, err := c.Do(t.Context(), id, cmd); err != nil || a.Replayed || a.RawEntry.To != "collect" {
+	if a, err := c.Do(t.Context(), id, cmd); err != nil || a.Replayed || entryOf(a).To != "collect" {
 		t.Fatalf("later: %+v, %v", a, err)
 	}
 }
@@ -214,8 +215,8 @@ func TestExtendToADate(t *testing.T) {
 	r, err := c.Do(t.Context(), id, typed)
 	Must(t, err)
 	want := time.Date(2026, 3, 11, 10, 0, 0, 0, time.UTC)
-	if due := c.CaseOf("ward", id).Timers[0].Due; !due.Equal(want) || r.RawEntry.TimerChanges[0].Added.N != 2 {
-		t.Errorf("due %s after %+v", due, r.RawEntry.TimerChanges)
+	if due := c.CaseOf("ward", id).Timers[0].Due; !due.Equal(want) || entryOf(r).TimerChanges[0].Added.N != 2 {
+		t.Errorf("due %s after %+v", due, entryOf(r).TimerChanges)
 	}
 	c.CheckAudit()
 }
@@ -225,8 +226,8 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 	id := c.Open("").Case
 	cmd := engine.Command{Event: "pass", Actor: "an"}
 	a, err := c.Do(t.Context(), id, cmd) // without one: the last instant
-	if err != nil || !a.RawEntry.At.Equal(Monday) {
-		t.Errorf("Do without an instant wrote at %v, %v; want %v", a.RawEntry.At, err, Monday)
+	if err != nil || !a.At.Equal(Monday) {
+		t.Errorf("Do without an instant wrote at %v, %v; want %v", a.At, err, Monday)
 	}
 }
 
@@ -270,3 +271,6 @@ func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
 		t.Errorf("the failure of the store is not reported: %v", err)
 	}
 }
+
+// entryOf returns the entry that a result carries.
+func entryOf(result engine.Result) casefile.Entry { return core.Unwrap(result) }

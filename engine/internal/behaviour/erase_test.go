@@ -41,7 +41,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 		t.Errorf("the child was told again: %d entries, then %d", before, after)
 	}
 	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
-	if err != nil || !verdict.OK || verdict.Erased != 2 || a.RawEntry.Seq == 0 {
+	if err != nil || !verdict.OK || verdict.Erased != 2 || a.Seq == 0 {
 		t.Errorf("audit.Replay = %+v, %v; want OK with 2 erased values, and an entry for the erasure", verdict, err)
 	}
 	for _, found := range verdict.Findings {

@@ -49,8 +49,8 @@ func operations() []operation {
 				change(&cmd)
 			}
 			a, err := c.Do(ctx, id, cmd)
-			if err == nil && a.RawEntry.Event != event {
-				return fmt.Errorf("another answer: %+v", a.RawEntry)
+			if err == nil && entryOf(a).Event != event {
+				return fmt.Errorf("another answer: %+v", entryOf(a))
 			}
 			return err
 		}

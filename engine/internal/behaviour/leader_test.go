@@ -71,7 +71,7 @@ func (l *led) mustSend(officer string, cmd engine.Command, reason string) int64 
 	l.T.Helper()
 	r, err := l.send(officer, cmd, reason)
 	Must(l.T, err)
-	return r.RawEntry.Seq
+	return r.Seq
 }
 
 func (l *led) wantRefusal(code casefile.Code, officer string, cmd engine.Command) {

@@ -91,9 +91,9 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	case err != nil:
 		return modelResult{}, err
 	case a.Replayed:
-		return modelResult{gotReplay, a.RawEntry.Seq, a.RawEntry.Holder.Officer}, nil
+		return modelResult{gotReplay, a.Seq, entryOf(a).Holder.Officer}, nil
 	}
-	return modelResult{gotEntry, a.RawEntry.Seq, a.RawEntry.Holder.Officer}, nil
+	return modelResult{gotEntry, a.Seq, entryOf(a).Holder.Officer}, nil
 }
 
 // baseAt returns the base of the entry that a call expects. An entry that does not exist gets a base that no journal has.

@@ -185,7 +185,7 @@ func (w *bouncingWard) openCases(count int, entries int64) (cases []*bouncingCas
 	for range count {
 		c := &bouncingCase{id: w.OpenNow()}
 		for seq := int64(1); seq < entries || c.isWithBoss; {
-			seq = w.bounce(c).RawEntry.Seq
+			seq = w.bounce(c).Seq
 		}
 		cases = append(cases, c)
 	}

@@ -88,7 +88,7 @@ func TestOnlyWhoMayAssignIsOfferedTheNextOfficer(t *testing.T) {
 		Input: map[string]any{"officer": "dung"},
 	})
 	Must(t, err)
-	if h := result.RawEntry.Holder; h.Officer != "dung" || !h.IsLocked() {
+	if h := entryOf(result).Holder; h.Officer != "dung" || !h.IsLocked() {
 		t.Errorf("held by %+v", h)
 	}
 	c.CheckAudit()
@@ -112,7 +112,7 @@ func TestAnExcludedOfficerGetsAConfidentialCaseNeitherByReturnNorByName(t *testi
 	}
 	result, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an"})
 	Must(t, err)
-	if officer := result.RawEntry.Holder.Officer; officer != "" {
+	if officer := entryOf(result).Holder.Officer; officer != "" {
 		t.Errorf("the case went to %s", officer)
 	}
 	c.CheckAudit()

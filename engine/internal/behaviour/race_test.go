@@ -48,7 +48,7 @@ func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
 		})
 		first := 0
 		for i := range answers {
-			if failures[i] != nil || answers[i].Case != answers[0].Case || answers[i].RawEntry.Seq != 1 {
+			if failures[i] != nil || answers[i].Case != answers[0].Case || answers[i].Seq != 1 {
 				t.Fatalf("round %d: %+v, %v", round, answers[i], failures[i])
 			}
 			if !answers[i].Replayed {

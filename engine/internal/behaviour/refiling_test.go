@@ -83,7 +83,7 @@ func (k booths) open(ward string, o engine.Opening, trail string) engine.Result 
 	opened, err := k.InDistrict(ward).OpenCase(k.T.Context(), o)
 	Must(k.T, err)
 	var districts []string
-	for _, earlier := range opened.RawEntry.Opening.Predecessor.Trail {
+	for _, earlier := range entryOf(opened).Opening.Predecessor.Trail {
 		districts = append(districts, earlier.District)
 	}
 	if got := strings.Join(districts, " "); got != trail {
@@ -95,7 +95,7 @@ func (k booths) open(ward string, o engine.Opening, trail string) engine.Result 
 // do sends a command an hour after the opening of its case, and delivers it.
 func (k booths) do(of engine.Result, event string, input map[string]any) engine.Result {
 	k.T.Helper()
-	cmd := engine.Command{Event: event, Actor: "mai", Input: input, At: of.RawEntry.At.Add(time.Hour)}
+	cmd := engine.Command{Event: event, Actor: "mai", Input: input, At: of.At.Add(time.Hour)}
 	done, err := k.InDistrict(of.District).Do(k.T.Context(), of.Case, cmd)
 	Must(k.T, err)
 	Must(k.T, k.RunOnce(k.T.Context()))
@@ -171,7 +171,7 @@ func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
 	}
 
 	correct := func(of engine.Result, event string) {
-		if k.do(of, event, anyReason).RawEntry.Kind == casefile.CorrectionRequested {
+		if entryOf(k.do(of, event, anyReason)).Kind == casefile.CorrectionRequested {
 			confirm := engine.Command{Event: engine.Confirm, Actor: "son"}
 			Must(t, ErrOf(k.InDistrict(of.District).Do(t.Context(), of.Case, confirm)))
 		}
@@ -238,7 +238,7 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 	way := []engine.Result{k.open("east", vendor.booth(), "")}
 	for i, ward := range []string{"west", "hill"} {
 		sent := k.do(way[i], engine.Transfer, map[string]any{"district": ward, engine.KeyReason: "Not ours"})
-		way = append(way, engine.Result{District: ward, Case: sent.RawEntry.TransferredTo.Case, RawEntry: sent.RawEntry})
+		way = append(way, engine.Result{District: ward, Case: entryOf(sent).TransferredTo.Case, At: sent.At})
 	}
 	k.open("east", vendor.booth(), "")
 	k.do(way[2], "refuse", anyReason)
@@ -290,7 +290,7 @@ func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
 	}
 	k.do(k.open("east", withPlan(), ""), "refuse", anyReason)
 	refiled := k.open("west", withPlan(), "east")
-	if refiled.RawEntry.Opening.Predecessor.Previous().IsRenewed {
+	if entryOf(refiled).Opening.Predecessor.Previous().IsRenewed {
 		t.Error("the same plan renews the application")
 	}
 
@@ -303,7 +303,7 @@ func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
 		for range 2 { // a retry must not find its own file
 			added, err := k.InDistrict("west").Do(t.Context(), refiled.Case, add)
 			Must(t, err)
-			if marks := added.RawEntry.Unchanged; slices.Contains(marks, step.document) != step.isUnchanged {
+			if marks := entryOf(added).Unchanged; slices.Contains(marks, step.document) != step.isUnchanged {
 				t.Errorf("%+v: the entry marks %q", step, marks)
 			}
 		}

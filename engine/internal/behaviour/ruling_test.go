@@ -61,8 +61,8 @@ func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
 	}, "it named the illness")
 
 	c := l.seenBy("son")
-	if c.Outcome != nil || !c.Journal[ruled.RawEntry.Seq-1].Erased || excused(c) != 8*time.Hour {
-		t.Errorf("the outcome is %v, and %s are excused by %+v", c.Outcome, excused(c), c.Journal[ruled.RawEntry.Seq-1])
+	if c.Outcome != nil || !c.Journal[ruled.Seq-1].Erased || excused(c) != 8*time.Hour {
+		t.Errorf("the outcome is %v, and %s are excused by %+v", c.Outcome, excused(c), c.Journal[ruled.Seq-1])
 	}
 }
 
@@ -147,7 +147,7 @@ func TestARetryOfARulingNeedsNoRight(t *testing.T) {
 	Must(t, ErrOf(l.AsOfficer("ward", "son").Do(t.Context(), l.id, ruleOnTuesday("charge", "office"))))
 
 	again, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, cmd)
-	if err != nil || !again.Replayed || again.RawEntry.Seq != first.RawEntry.Seq {
+	if err != nil || !again.Replayed || again.Seq != first.Seq {
 		t.Errorf("got %+v: %v", again, err)
 	}
 }
@@ -178,8 +178,8 @@ func TestAMoveMayBeCalledRule(t *testing.T) {
 		text, err := ProcedureFile(name)
 		return bytes.Replace(text, []byte("      pass:"), []byte("      rule: {title: Phân xử | Rule}\n      pass:"), 1), err
 	})
-	if made := c.MustDo(id, engine.Rule, "an", time.Time{}); made.RawEntry.Kind != casefile.Stayed {
-		t.Errorf("the entry is of the kind %s", made.RawEntry.Kind)
+	if made := c.MustDo(id, engine.Rule, "an", time.Time{}); entryOf(made).Kind != casefile.Stayed {
+		t.Errorf("the entry is of the kind %s", entryOf(made).Kind)
 	}
 	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, engine.ErrRefused) {
 		t.Errorf("a ruling in that state: %v", err)

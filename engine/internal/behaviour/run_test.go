@@ -240,7 +240,7 @@ func TestPlanningDoesNotRaceTheSweep(t *testing.T) {
 		time.Sleep(6 * time.Minute)
 		synctest.Wait()
 		journal := c.Entries("ward", a.Case)
-		if want := a.RawEntry.At.Add(5*time.Minute + time.Microsecond); EntryKinds(journal) != "opened expired" || !journal[1].At.Equal(want) {
+		if want := a.At.Add(5*time.Minute + time.Microsecond); EntryKinds(journal) != "opened expired" || !journal[1].At.Equal(want) {
 			t.Errorf("journal: %s, %s", EntryKinds(journal), journal[len(journal)-1].At)
 		}
 	})

@@ -149,11 +149,11 @@ func TestOnlyTheFirstReplacementContinuesTheApplication(t *testing.T) {
 
 	opening.ID = "first"
 	k.open("east", opening, "")
-	if retry := k.open("east", opening, ""); !retry.Replayed || retry.RawEntry.Opening.Origin.Case != opening.Follows {
+	if retry := k.open("east", opening, ""); !retry.Replayed || entryOf(retry).Opening.Origin.Case != opening.Follows {
 		t.Errorf("a retry gives %+v", retry)
 	}
 	opening.ID = "second"
-	if origin := k.open("east", opening, "").RawEntry.Opening.Origin; origin.Case != "" {
+	if origin := entryOf(k.open("east", opening, "")).Opening.Origin; origin.Case != "" {
 		t.Errorf("a second replacement has the origin %+v", origin)
 	}
 }

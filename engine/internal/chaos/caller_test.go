@@ -126,7 +126,7 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *request, r *rand.Rand) 
 	a, tries, err := n.send(ctx, o, r)
 	switch {
 	case err == nil:
-		report(line{What: reportDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.RawEntry.Seq, At: a.RawEntry.At.UnixMicro()})
+		report(line{What: reportDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.Seq, At: a.At.UnixMicro()})
 	case errors.Is(err, engine.ErrUnavailable): // the node is stopping, so the outcome stays unknown
 		return
 	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict) && !strings.Contains(err.Error(), "a different command"):
@@ -141,7 +141,7 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *request, r *rand.Rand) 
 	}
 	switch b, _, err := n.send(ctx, o, r); {
 	case err == nil:
-		report(line{What: reportAgain, ID: o.ID, District: b.District, Case: b.Case, Seq: b.RawEntry.Seq, At: b.RawEntry.At.UnixMicro()})
+		report(line{What: reportAgain, ID: o.ID, District: b.District, Case: b.Case, Seq: b.Seq, At: b.At.UnixMicro()})
 	case !errors.Is(err, engine.ErrUnavailable):
 		report(line{What: reportBad, ID: o.ID, Text: "accepted before, and sent again: " + err.Error()})
 	}

@@ -11,8 +11,8 @@ func NewHandle[T any](impl T) Handle[T] { return Handle[T]{impl} }
 
 func (h Handle[T]) unwrap() T { return h.impl }
 
-// Unwrap returns what the [Handle] of a public value holds: an *[Engine] for an *engine.Engine, and a
-// snapshot.Scope for an *engine.Client. Only package engine and the features call it.
+// Unwrap returns what the [Handle] of a public value holds: an *[Engine] for an *engine.Engine, a snapshot.Scope for an
+// *engine.Client, and the entry for an engine.Result. Only package engine and the features call it.
 func Unwrap[T any](public interface{ unwrap() T }) T { return public.unwrap() }
 
 //nolint:unused // ForApplicant calls it through a type parameter, which the linter does not follow
