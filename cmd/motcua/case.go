@@ -111,7 +111,7 @@ func (s *session) printRefusal(err error) error {
 	if s.app.JSON {
 		return errors.Join(s.app.PrintJSON(refusedCommand{Error: refused.Detail, Errors: refused.Fields}), err)
 	}
-	if s.isActorUnknown && refused.Refusal.Code == casefile.CodeNotYours {
+	if s.isActorUnknown && refused.Detail.Code == casefile.CodeNotYours {
 		return cli.ErrRejected // the user has been told the real reason already
 	}
 	return err

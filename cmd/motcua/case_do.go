@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -68,8 +67,8 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 	}
 
 	result, err := s.Do(ctx, f.ref, f.Command)
-	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
-		s.nameHolder(ctx, f.ref, refused.Refusal)
+	if refusal, ok := errors.AsType[*casefile.Refusal](err); ok {
+		s.nameHolder(ctx, f.ref, refusal)
 	}
 	return s.printAnswer(ctx, result, err)
 }

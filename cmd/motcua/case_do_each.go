@@ -245,9 +245,10 @@ func errorCode(err error) casefile.Code {
 // details out.
 func (s *session) addDetails(ctx context.Context, answer *caseAnswer, result engine.BatchResult) {
 	// nameHolder may lengthen the reason of a refusal, so the detail is taken from it again.
-	if refused, ok := errors.AsType[*errs.RefusedError](result.Err); ok {
-		s.nameHolder(ctx, refused.Case, refused.Refusal)
-		answer.detail = refused.Refusal.Reason.In(s.app.Lang)
+	var refusal *casefile.Refusal
+	if refused, ok := errors.AsType[*errs.RefusedError](result.Err); ok && errors.As(refused, &refusal) {
+		s.nameHolder(ctx, refused.Case, refusal)
+		answer.detail = refusal.Reason.In(s.app.Lang)
 	}
 	if result.Err != nil { // there is no entry to describe, and the detail says why already
 		return

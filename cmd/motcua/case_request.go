@@ -74,7 +74,7 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 // open, or --id is that of another command, as when the one that asked for advice is retried.
 func mayMeanAdvice(err error) bool {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
-		return refused.Refusal.Code == casefile.CodeNoSuchMove
+		return refused.Detail.Code == casefile.CodeNoSuchMove
 	}
 	return errors.Is(err, engine.ErrConflict)
 }

@@ -221,9 +221,9 @@ func (p rulingPreviews) status() (err error) {
 // asBadRuling turns the refusal of a ruling's values into bad input, as when the entry to revoke is no ruling. It
 // returns any other error as it is.
 func asBadRuling(err error) error {
-	refused, ok := errors.AsType[*errs.RefusedError](err)
-	if !ok || refused.Refusal.Code != casefile.CodeNeeds {
+	refusal, ok := errors.AsType[*casefile.Refusal](err)
+	if !ok || refusal.Code != casefile.CodeNeeds {
 		return err
 	}
-	return cli.BadInput("%v", refused.Refusal.Reason)
+	return cli.BadInput("%v", refusal.Reason)
 }

@@ -47,12 +47,12 @@ func withoutDetails(err error) error {
 // of their own case, because the original may name a descendant; number is "" for an opening. It returns any other
 // error as withoutDetails does.
 func refusalForApplicant(call *core.Call, district, number string, err error) error {
+	var original *casefile.Refusal
 	refused, isRefusal := errors.AsType[*errs.RefusedError](err)
-	if !isRefusal {
+	if !isRefusal || !errors.As(refused, &original) {
 		return withoutDetails(err)
 	}
 
-	original := refused.Refusal
 	shown := &casefile.Refusal{Code: original.Code, Event: original.Event}
 	switch original.Code {
 	case casefile.CodeStale, casefile.CodeClosed, casefile.CodeNoSuchMove:

@@ -53,7 +53,7 @@ func (r *runner) printOutcome(ctx context.Context, commandErr error) error {
 		if err := r.printNewEntries(ctx); err != nil {
 			return err
 		}
-		fmt.Fprintf(&r.out, "  refused %s: %s\n", refused.Refusal.Code, refused.Text())
+		fmt.Fprintf(&r.out, "  refused %s: %s\n", refused.Detail.Code, refused.Text())
 		return nil
 	}
 	if commandErr != nil {

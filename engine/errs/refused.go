@@ -1,6 +1,8 @@
 package errs
 
 import (
+	"errors"
+
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -12,8 +14,8 @@ type RefusedError struct {
 	// District and Case identify the case.
 	District string
 	Case     string
-	// Refusal has the code, the reason and the events that would be allowed.
-	Refusal *casefile.Refusal
+	// Err is the cause, for [errors.As]. Its type may change, so read Detail and Fields where they suffice.
+	Err error
 	// Detail is the refusal as a response, in the client's language. If somebody else changed the case first, it
 	// has the entries after engine.Command.Base.
 	Detail view.RefusalDetail
@@ -33,17 +35,22 @@ type FieldError struct {
 }
 
 // Error returns the case and the reason in English.
-func (e *RefusedError) Error() string { return "case " + e.Case + ": " + e.Refusal.Error() }
+func (e *RefusedError) Error() string { return "case " + e.Case + ": " + e.Err.Error() }
 
 // Text returns the reason in both languages.
-func (e *RefusedError) Text() i18n.Text { return e.Refusal.Text() }
+func (e *RefusedError) Text() i18n.Text {
+	if refusal, ok := errors.AsType[*casefile.Refusal](e.Err); ok {
+		return refusal.Text()
+	}
+	return i18n.Verbatim(e.Detail.Reason)
+}
 
-// Unwrap returns the refusal.
-func (e *RefusedError) Unwrap() error { return e.Refusal }
+// Unwrap returns Err.
+func (e *RefusedError) Unwrap() error { return e.Err }
 
 // Is matches ErrRefused or, if someone else changed the case first, ErrConflict instead.
 func (e *RefusedError) Is(target error) bool {
-	if e.Refusal.Code == casefile.CodeStale {
+	if e.Detail.Code == casefile.CodeStale {
 		return target == ErrConflict
 	}
 	return target == ErrRefused

@@ -120,7 +120,7 @@ func Classify(err error) (code string, status int) {
 
 func codeOf(err error) string {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
-		return string(refused.Refusal.Code)
+		return string(refused.Detail.Code)
 	}
 	for _, k := range errorCodes {
 		if errors.Is(err, k.kind) {

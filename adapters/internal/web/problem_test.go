@@ -35,7 +35,10 @@ func TestClassify(t *testing.T) {
 		{&errs.Error{Kind: engine.ErrInvalid}, "invalid", http.StatusUnprocessableEntity},
 		{&errs.Error{Kind: engine.ErrCorrupt}, "corrupt", http.StatusInternalServerError},
 		{&errs.Error{Kind: engine.ErrUnavailable}, "unavailable", http.StatusServiceUnavailable},
-		{&errs.RefusedError{Refusal: &casefile.Refusal{Code: casefile.CodeStale}}, "stale", http.StatusPreconditionFailed}, // though it is an ErrConflict
+		{&errs.RefusedError{
+			Err:    &casefile.Refusal{Code: casefile.CodeStale},
+			Detail: view.RefusalDetail{Code: casefile.CodeStale},
+		}, "stale", http.StatusPreconditionFailed}, // though it is an ErrConflict
 		{unparsed, "invalid", http.StatusUnprocessableEntity},
 		{errors.New("a bug"), "failed", http.StatusInternalServerError},
 	} {

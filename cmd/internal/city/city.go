@@ -379,9 +379,10 @@ type sender func() (engine.Result, error)
 // send sends a command and counts the answer. A refusal is a result, not an error.
 func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 	result, err := call()
-	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
-		c.stats.Refused[refused.Refusal.Code]++
-		return engine.Result{}, refused.Refusal, nil
+	var refusal *casefile.Refusal
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok && errors.As(refused, &refusal) {
+		c.stats.Refused[refusal.Code]++
+		return engine.Result{}, refusal, nil
 	}
 	if err != nil {
 		return engine.Result{}, nil, err

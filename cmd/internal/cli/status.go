@@ -102,9 +102,10 @@ func classify(err error) (status int, message i18n.Text) {
 	status = statusOf(err)
 	message = translated.Text()
 	// A refusal also lists what the user can do instead.
-	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
-		hint := cmp.Or(hintForRefusal(refused), hintFor(err))
-		return status, view.WithAlternatives(explainRefusal(refused.Refusal, message, hint), refused.Refusal)
+	var refusal *casefile.Refusal
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok && errors.As(refused, &refusal) {
+		hint := cmp.Or(hintForRefusal(refused, refusal.Event), hintFor(err))
+		return status, view.WithAlternatives(explainRefusal(refusal, message, hint), refusal)
 	}
 
 	engineErr, ok := errors.AsType[*errs.Error](err)
@@ -165,18 +166,18 @@ func explainRefusal(refusal *casefile.Refusal, message, hint i18n.Text) i18n.Tex
 
 // hintForRefusal names the flag for the first bad input that has one of its own: a document that cannot be used, an
 // officer or an answer.
-func hintForRefusal(refused *errs.RefusedError) i18n.Text {
+func hintForRefusal(refused *errs.RefusedError, event string) i18n.Text {
 	machine := refused.Detail.Machine
 	for _, bad := range refused.Fields {
 		isDocument := machine != nil && machine.Document(bad.Field) != nil
 		hasFlag := bad.Field == engine.KeyOfficer || bad.Field == engine.KeyAnswer
 		// A move works without an officer, so whoever names a wrong one has used the flag already.
-		isBuiltin := !casefile.BuiltinTitle(refused.Refusal.Event).IsZero()
+		isBuiltin := !casefile.BuiltinTitle(event).IsZero()
 
 		switch {
 		case isDocument && bad.Code == casefile.Invalid:
 			return i18n.T("attach it with --doc DOCUMENT=FILE")
-		case hasFlag && isBuiltin && refused.Refusal.Code == casefile.CodeNeeds && bad.Code != casefile.NotAccepted:
+		case hasFlag && isBuiltin && refused.Detail.Code == casefile.CodeNeeds && bad.Code != casefile.NotAccepted:
 			return i18n.T("use --%s", bad.Field)
 		}
 	}

@@ -99,7 +99,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	}
 	var refused *errs.RefusedError
 	_, err := c.Do(t.Context(), id, engine.Command{Actor: "an", Event: engine.AnswerFinding, Finding: "idle:99", Input: map[string]any{"reason": "x"}})
-	if !errors.As(err, &refused) || refused.Refusal.Code != casefile.CodeNoFinding {
+	if !errors.As(err, &refused) || refused.Detail.Code != casefile.CodeNoFinding {
 		t.Errorf("an answer to nothing: %v", err)
 	}
 }

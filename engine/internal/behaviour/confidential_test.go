@@ -107,7 +107,7 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	try := func(want casefile.Code, cmd engine.Command) {
 		t.Helper()
 		_, err := p.Do(t.Context(), p.id, cmd)
-		if refused, ok := errors.AsType[*errs.RefusedError](err); want == "" && err != nil || want != "" && (!ok || refused.Refusal.Code != want) {
+		if refused, ok := errors.AsType[*errs.RefusedError](err); want == "" && err != nil || want != "" && (!ok || refused.Detail.Code != want) {
 			t.Fatalf("%s by %s: %v, want %q", cmd.Event, cmd.Actor, err, want)
 		}
 	}

@@ -110,7 +110,7 @@ func (d twoWards) count(client *engine.Client, q view.Query) int {
 
 func isNotYours(err error) bool {
 	refused, ok := errors.AsType[*errs.RefusedError](err)
-	return ok && refused.Refusal.Code == casefile.CodeNotYours
+	return ok && refused.Detail.Code == casefile.CodeNotYours
 }
 
 // Each ward has a Chi, and only that of "ward" has signed.

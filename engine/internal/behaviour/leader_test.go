@@ -77,7 +77,7 @@ func (l *led) mustSend(officer string, cmd engine.Command, reason string) int64 
 func (l *led) wantRefusal(code casefile.Code, officer string, cmd engine.Command) {
 	l.T.Helper()
 	_, err := l.send(officer, cmd, "because")
-	if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Refusal.Code != code {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || refused.Detail.Code != code {
 		l.T.Errorf("%s, %s: %v, want %s", officer, cmd.Event, err, code)
 	}
 }

@@ -83,7 +83,7 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	var r *errs.RefusedError
 	switch {
 	case errors.As(err, &r):
-		return modelResult{kind: string(r.Refusal.Code)}, nil
+		return modelResult{kind: string(r.Detail.Code)}, nil
 	case errors.Is(err, engine.ErrNotFound):
 		return modelResult{kind: gotNothing}, nil
 	case errors.Is(err, engine.ErrUnavailable) && isPastDeadline(ctx):

@@ -127,7 +127,7 @@ func TestAReissuedResultNeedsItsFileAndNumberAfresh(t *testing.T) {
 		"signed":               numbered("7/GP"),
 	} {
 		refused, ok := errors.AsType[*errs.RefusedError](c.seal(cmd))
-		if !ok || strings.Join(refused.Refusal.Names, " ") != want {
+		if !ok || strings.Join(refused.Detail.Names, " ") != want {
 			t.Fatalf("without %s, the move gave %v", want, refused)
 		}
 	}
@@ -246,7 +246,7 @@ func TestTwoResultsShareANumberOnlyWithAReason(t *testing.T) {
 
 	second := first.signAnother(first.now)
 	refused, ok := errors.AsType[*errs.RefusedError](second.seal(numbered(" 7 / qđ-ubnd")))
-	if !ok || refused.Refusal.Code != casefile.CodeNumberTaken || refused.Refusal.Args["case"] != first.id {
+	if !ok || refused.Detail.Code != casefile.CodeNumberTaken || refused.Detail.Args["case"] != first.id {
 		t.Fatalf("the second use gave %v", refused)
 	}
 

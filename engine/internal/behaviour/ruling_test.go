@@ -44,7 +44,7 @@ func excused(c view.CaseDetail) (sum time.Duration) {
 
 func isRefusedWith(err error, code casefile.Code) bool {
 	refused, ok := errors.AsType[*errs.RefusedError](err)
-	return ok && refused.Refusal.Code == code
+	return ok && refused.Detail.Code == code
 }
 
 func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
@@ -80,7 +80,7 @@ func TestEachUnreadableTimeOfARulingIsNamed(t *testing.T) {
 
 	_, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("from", "2026-03-03", "to", "2026-03-04"))
 	refused, ok := errors.AsType[*errs.RefusedError](err)
-	if !ok || !slices.Equal(refused.Refusal.Names, []string{"from", "to"}) {
+	if !ok || !slices.Equal(refused.Detail.Names, []string{"from", "to"}) {
 		t.Errorf("got %v", err)
 	}
 }

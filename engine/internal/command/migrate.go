@@ -226,10 +226,11 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 
 	if !x.DryRun && result.Refusal == nil {
 		done, err := x.execute(ctx, sub)
+		var refusal *casefile.Refusal
 		refused, isRefused := errors.AsType[*errs.RefusedError](err)
 		switch {
-		case isRefused: // the trial passed, but the case may have changed since
-			result = presenter.MigrationResult{Refusal: refused.Refusal}
+		case isRefused && errors.As(refused, &refusal): // the trial passed, but the case may have changed since
+			result = presenter.MigrationResult{Refusal: refusal}
 		case err != nil:
 			return err
 		case !done.Replayed:

@@ -90,7 +90,7 @@ func (x executor) refusalError(
 // withUnseen adds the entries after lastSeen to the refusal of a stale command, so that an officer sees what has
 // happened meanwhile.
 func (x executor) withUnseen(ctx context.Context, sub *submission, lastSeen int64, refused *errs.RefusedError) error {
-	if refused.Refusal.Code != casefile.CodeStale {
+	if refused.Detail.Code != casefile.CodeStale {
 		return refused
 	}
 

@@ -25,7 +25,7 @@ func ErrOf[T any](_ T, err error) error { return err }
 func RefusalCode(err error) string {
 	var r *errs.RefusedError
 	if errors.As(err, &r) {
-		return string(r.Refusal.Code)
+		return string(r.Detail.Code)
 	}
 	return fmt.Sprint(err)
 }

@@ -142,7 +142,7 @@ func (s *Snapshot) Refused(district, id string, refusal *casefile.Refusal) *errs
 	return &errs.RefusedError{
 		District: district,
 		Case:     id,
-		Refusal:  refusal,
+		Err:      refusal,
 		Detail:   presenter.Refusal(refusal, s.Lang),
 		Fields:   fields,
 	}
