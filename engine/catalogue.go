@@ -2,15 +2,10 @@ package engine
 
 import (
 	"context"
-	"io/fs"
-	"iter"
-	"strconv"
-	"sync"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/query"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -54,45 +49,4 @@ func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 // highest. An unknown version is an ErrNotFound.
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
 	return query.Procedure(ctx, c.scope(), name, version)
-}
-
-// LookupIn returns a function for Config.Procedures that finds the procedures among files, by NAME or NAME@VERSION.
-// NAME alone finds the first file that declares it. The files are read once, on first use, because a folder may hold
-// those of a whole province. Asking for a NAME@VERSION that two files declare gives a [source.DuplicateError].
-func LookupIn(files iter.Seq[source.File]) source.Lookup {
-	found := map[string]source.File{} // by NAME and NAME@VERSION
-	duplicates := map[string]error{}  // by NAME@VERSION
-
-	readFiles := sync.OnceFunc(func() {
-		for file := range files {
-			if source.KindOf(file.Text) != source.KindProcedure {
-				continue
-			}
-
-			// A faulty file counts under whatever name could be read. Its faults are reported when it is compiled.
-			definition := source.Read(file.Text).Definition
-			versioned := definition.Name + "@" + strconv.Itoa(definition.Version)
-			if other, exists := found[versioned]; exists {
-				duplicates[versioned] = &source.DuplicateError{
-					Procedure: definition.Name,
-					Version:   definition.Version,
-					Files:     [2]string{other.Name, file.Name},
-				}
-			}
-
-			// The first file keeps the bare name, so the caller chooses among versions by the order of the files.
-			found[versioned] = file
-			if _, exists := found[definition.Name]; !exists {
-				found[definition.Name] = file
-			}
-		}
-	})
-
-	return func(name string) ([]byte, error) {
-		readFiles()
-		if found[name].Text == nil {
-			return nil, fs.ErrNotExist
-		}
-		return found[name].Text, duplicates[name]
-	}
 }

@@ -5,7 +5,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
@@ -67,19 +69,50 @@ func lookupInFolder(folder string) source.Lookup {
 	}
 }
 
-// lookupInFiles looks procedures up in files, of which it skips the unreadable ones.
+// lookupInFiles looks procedures up in files, by NAME or NAME@VERSION, and skips the unreadable files. NAME alone finds
+// the first file that declares it. The files are read once, on first use, because a folder may hold those of a whole
+// province. Asking for a NAME@VERSION that two files declare gives a [source.DuplicateError].
 func lookupInFiles(names ...string) source.Lookup {
-	return engine.LookupIn(func(yield func(source.File) bool) {
+	found := map[string]source.File{} // by NAME and NAME@VERSION
+	duplicates := map[string]error{}  // by NAME@VERSION
+
+	readFiles := sync.OnceFunc(func() {
 		for _, name := range names {
 			text, err := os.ReadFile(name)
 			if err != nil {
 				continue
 			}
-			if !yield(source.File{Name: name, Text: text}) {
-				return
+			file := source.File{Name: name, Text: text}
+			if source.KindOf(file.Text) != source.KindProcedure {
+				continue
+			}
+
+			// A faulty file counts under whatever name could be read. Its faults are reported when it is compiled.
+			definition := source.Read(file.Text).Definition
+			versioned := definition.Name + "@" + strconv.Itoa(definition.Version)
+			if other, exists := found[versioned]; exists {
+				duplicates[versioned] = &source.DuplicateError{
+					Procedure: definition.Name,
+					Version:   definition.Version,
+					Files:     [2]string{other.Name, file.Name},
+				}
+			}
+
+			// The first file keeps the bare name, so the caller chooses among versions by the order of the files.
+			found[versioned] = file
+			if _, exists := found[definition.Name]; !exists {
+				found[definition.Name] = file
 			}
 		}
 	})
+
+	return func(name string) ([]byte, error) {
+		readFiles()
+		if found[name].Text == nil {
+			return nil, fs.ErrNotExist
+		}
+		return found[name].Text, duplicates[name]
+	}
 }
 
 // procedureFile returns a procedure for the engine, which looks up the procedures that it refers to in its folder.

@@ -11,8 +11,10 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -209,6 +211,21 @@ func tokenRightsCmd(app *app) *cobra.Command {
 		Use:   "rights",
 		Short: app.Say("Show the permissions of each kind of user"),
 		Args:  cobra.NoArgs,
-		RunE:  func(*cobra.Command, []string) error { return app.Print(engine.DescribeRights(app.Lang)) },
+		RunE:  func(*cobra.Command, []string) error { return app.Print(describeRights(app.Lang)) },
 	}
+}
+
+// describeRights returns [auth.Rights] as a response in the given language.
+func describeRights(lang i18n.Lang) (doc view.Rights) {
+	for _, right := range auth.Rights {
+		doc.Rights = append(doc.Rights, view.Right{
+			Operation:     string(right.Operation),
+			Title:         right.Title.In(lang),
+			Officer:       right.Officer.String(),
+			Head:          right.Head.String(),
+			Auditor:       right.Auditor.String(),
+			Administrator: right.Administrator.String(),
+		})
+	}
+	return doc
 }

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -46,48 +45,4 @@ type RefusalDetail struct {
 	// Machine is the procedure that refused, or nil if none was asked. It is shared, and must not
 	// be changed.
 	Machine *procedure.Machine `json:"-"`
-}
-
-// WithAlternatives appends a line to the message of a refusal that lists what the user can type instead, if there is
-// anything to offer: the units to choose from, the inputs to fill in or correct, or the moves that are possible now.
-func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
-	// The move that a condition has just refused must not be offered in its own refusal. After another kind of refusal,
-	// such as a missing input, the same move may succeed when it is sent again.
-	others := slices.DeleteFunc(slices.Clone(r.Allowed), func(event string) bool {
-		return event == r.Event && r.Code == casefile.CodeGuard
-	})
-
-	var heading i18n.Text
-	names := r.Names
-	// r.Names are the units to choose from under CodeNameTheUnit, and the inputs at fault under CodeNeeds. There may be
-	// none, as when a unit was given to a move that takes none, or an erasure names nothing to erase. The possible
-	// moves are then listed instead, as under the other codes.
-	switch {
-	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
-		heading = i18n.T("units")
-	case r.Code == casefile.CodeNeeds && r.Args["problem"] == "not_accepted":
-		return message // the names are inputs to leave out, and not to fill in
-	case r.Code == casefile.CodeNeeds && len(names) > 0:
-		heading = i18n.T("fill in")
-		// A refusal about several inputs may mix those to fill in with those to leave out.
-		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-			return slices.ContainsFunc(r.Fields, func(bad casefile.FieldError) bool {
-				return bad.Key == name && bad.Problem == casefile.NotAccepted
-			})
-		})
-	case len(others) > 0:
-		heading = i18n.T("possible now")
-		names = others
-	default:
-		return message
-	}
-
-	items := mapSlice(names, func(name string) i18n.Text {
-		// The user must type the name, so a title only follows it. A name that no procedure declares may have none.
-		if title := r.Titles[name]; !title.IsZero() {
-			return i18n.T("%s (%s)", name, title)
-		}
-		return i18n.Verbatim(name)
-	})
-	return i18n.T("%s\n  %s: %s", message, heading, i18n.Join(items, ", "))
 }

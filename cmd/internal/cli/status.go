@@ -22,7 +22,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // The exit statuses other than 0.
@@ -105,7 +104,7 @@ func classify(err error) (status int, message i18n.Text) {
 	var refusal *casefile.Refusal
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok && errors.As(refused, &refusal) {
 		hint := cmp.Or(hintForRefusal(refused, refusal.Event), hintFor(err))
-		return status, view.WithAlternatives(explainRefusal(refusal, message, hint), refusal)
+		return status, withAlternatives(explainRefusal(refusal, message, hint), refusal)
 	}
 
 	engineErr, ok := errors.AsType[*errs.Error](err)
@@ -162,6 +161,51 @@ func explainRefusal(refusal *casefile.Refusal, message, hint i18n.Text) i18n.Tex
 		return withHint(message, "; ", hint)
 	}
 	return withHint(i18n.Join(reasons, "\n  "), "\n  ", hint)
+}
+
+// withAlternatives appends a line to the message of a refusal that lists what the user can type instead, if there is
+// anything to offer: the units to choose from, the inputs to fill in or correct, or the moves that are possible now.
+func withAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
+	// The move that a condition has just refused must not be offered in its own refusal. After another kind of refusal,
+	// such as a missing input, the same move may succeed when it is sent again.
+	others := slices.DeleteFunc(slices.Clone(r.Allowed), func(event string) bool {
+		return event == r.Event && r.Code == casefile.CodeGuard
+	})
+
+	var heading i18n.Text
+	names := r.Names
+	// r.Names are the units to choose from under CodeNameTheUnit, and the inputs at fault under CodeNeeds. There may be
+	// none, as when a unit was given to a move that takes none, or an erasure names nothing to erase. The possible
+	// moves are then listed instead, as under the other codes.
+	switch {
+	case r.Code == casefile.CodeNameTheUnit && len(names) > 0:
+		heading = i18n.T("units")
+	case r.Code == casefile.CodeNeeds && r.Args["problem"] == "not_accepted":
+		return message // the names are inputs to leave out, and not to fill in
+	case r.Code == casefile.CodeNeeds && len(names) > 0:
+		heading = i18n.T("fill in")
+		// A refusal about several inputs may mix those to fill in with those to leave out.
+		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+			return slices.ContainsFunc(r.Fields, func(bad casefile.FieldError) bool {
+				return bad.Key == name && bad.Problem == casefile.NotAccepted
+			})
+		})
+	case len(others) > 0:
+		heading = i18n.T("possible now")
+		names = others
+	default:
+		return message
+	}
+
+	items := make([]i18n.Text, len(names))
+	for i, name := range names {
+		items[i] = i18n.Verbatim(name)
+		// The user must type the name, so a title only follows it. A name that no procedure declares may have none.
+		if title := r.Titles[name]; !title.IsZero() {
+			items[i] = i18n.T("%s (%s)", name, title)
+		}
+	}
+	return i18n.T("%s\n  %s: %s", message, heading, i18n.Join(items, ", "))
 }
 
 // hintForRefusal names the flag for the first bad input that has one of its own: a document that cannot be used, an
