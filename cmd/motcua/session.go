@@ -93,7 +93,7 @@ func openEngine(ctx context.Context, config engine.Config) (*engine.Engine, erro
 	config.Procedures = procedures.Load
 	config.Calendars = procedures.Calendar
 	config.Builtins = engine.AllBuiltins()
-	config.Now = wallClock
+	config.SystemClock = wallClock
 	return engine.Open(ctx, config)
 }
 

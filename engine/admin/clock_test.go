@@ -58,7 +58,7 @@ func (m *machine) jump(by time.Duration) { m.wrong.Add(int64(by)) }
 // start opens a new engine, as a new process does.
 func (m *machine) start() *City {
 	return OpenCity(m.t, engine.Config{
-		Store: m.store, Now: m.now, Procedures: ProcedureFile, Calendars: procedures.Calendar, Poll: time.Minute,
+		Store: m.store, SystemClock: m.now, Procedures: ProcedureFile, Calendars: procedures.Calendar, Poll: time.Minute,
 		Log: slog.New(slog.NewTextHandler(&m.log, nil)),
 	})
 }

@@ -375,13 +375,17 @@ func TestAWeekGivesAnOfficerAtMostFiveNotificationsADay(t *testing.T) {
 // The engine that sends has a clock that is a little behind that of the engine which took the move.
 func TestASlowClockLosesNoNews(t *testing.T) {
 	ctx, s, now, mail := t.Context(), memory.New(memory.Config{}), Monday, new(Outbox)
-	ahead := &notifyingCity{City: CityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, ProcedureTexts["permit"])}
+	ahead := &notifyingCity{City: CityWith(t, engine.Config{
+		Store:       s,
+		SystemClock: func() time.Time { return now },
+		Skew:        -1,
+	}, ProcedureTexts["permit"])}
 	ahead.Load(WardWithMail)
 	behind := OpenCity(t, engine.Config{
-		Store:   s,
-		Now:     func() time.Time { return now.Add(-time.Millisecond) },
-		Skew:    -1,
-		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: mail})},
+		Store:       s,
+		SystemClock: func() time.Time { return now.Add(-time.Millisecond) },
+		Skew:        -1,
+		Plugins:     []engine.Plugin{notification.New(notification.Config{Mail: mail})},
 	})
 	runOnce := func() {
 		now = now.Add(time.Minute)

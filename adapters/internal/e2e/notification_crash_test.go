@@ -112,8 +112,8 @@ func notificationNode(db string) error {
 	began := time.Now()
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond,
-		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
-		Now:     func() time.Time { return crashMorning.Add(start + time.Since(began)) }, Skew: -1,
+		Plugins:     []engine.Plugin{notification.New(notification.Config{Mail: announcedMail{sender}})},
+		SystemClock: func() time.Time { return crashMorning.Add(start + time.Since(began)) }, Skew: -1,
 		Builtins: engine.AllBuiltins(),
 	})
 	if err != nil {
@@ -144,8 +144,8 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 	now := crashMorning
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Files: permitFiles, Calendars: procedures.Calendar, Lease: 3 * time.Second,
-		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: sender})},
-		Now:     func() time.Time { return now }, Skew: -1,
+		Plugins:     []engine.Plugin{notification.New(notification.Config{Mail: sender})},
+		SystemClock: func() time.Time { return now }, Skew: -1,
 		Builtins: engine.AllBuiltins(),
 	})
 	must(t, err)

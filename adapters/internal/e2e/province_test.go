@@ -198,7 +198,7 @@ func applyEverywhere(t *testing.T, wards int) {
 	db, err := sqlite.Open(ctx, sqlite.Config{Path: os.Getenv("MOTCUA_DB"), Now: now})
 	must(t, err)
 	defer db.Close()
-	eng, err := engine.Open(ctx, engine.Config{Store: db, Builtins: engine.AllBuiltins(), Now: now})
+	eng, err := engine.Open(ctx, engine.Config{Store: db, Builtins: engine.AllBuiltins(), SystemClock: now})
 	must(t, err)
 	titles, err := eng.DistrictTitles(ctx)
 	must(t, err)

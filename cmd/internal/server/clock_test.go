@@ -35,7 +35,7 @@ func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 	var ahead atomic.Int64
 	now := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store: memory.New(memory.Config{Now: now}), Now: now, Calendars: procedures.Calendar,
+		Store: memory.New(memory.Config{Now: now}), SystemClock: now, Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 		Builtins:   engine.AllBuiltins(),
 	})

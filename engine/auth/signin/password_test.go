@@ -426,13 +426,13 @@ func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
 	now := monday
 	clock := func() time.Time { return now }
 	st := memory.New(memory.Config{Now: clock})
-	o := officeOver(t, engine.Config{Store: st, Now: clock})
+	o := officeOver(t, engine.Config{Store: st, SystemClock: clock})
 	o.load(province)
 	o.load(ward)
 	now = now.Add(time.Second)
 	factor := o.accept("gam", "with a code")
 	now = now.AddDate(0, 2, 0)
-	o = officeOver(t, engine.Config{Store: st, Now: clock})
+	o = officeOver(t, engine.Config{Store: st, SystemClock: clock})
 	if untrusted, err := admin.UntrustedClock(t.Context(), o.engine); untrusted == nil {
 		t.Fatal("the engine does not hold:", err)
 	}

@@ -24,7 +24,7 @@ func cityWithAttachments(t *testing.T) (*City, store.Attachments, *time.Duration
 	attachments, ahead := &memory.Attachments{}, new(time.Duration)
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: attachments, Procedures: ProcedureFile, Calendars: procedures.Calendar,
-		Now: func() time.Time { return time.Now().Add(*ahead) },
+		SystemClock: func() time.Time { return time.Now().Add(*ahead) },
 	})
 	c.Load(Ward)
 	c.Load(Police)

@@ -117,9 +117,9 @@ func openFastEngine(ctx context.Context, kind, db string, create bool, start tim
 	}
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Calendars: procedures.Calendar, Poll: 20 * time.Millisecond, Skew: -1, Lease: 100 * time.Millisecond,
-		Procedures: func(name string) ([]byte, error) { return []byte(quick[name]), nil },
-		Now:        func() time.Time { return Monday.Add(fastClock * time.Since(start)) },
-		Builtins:   engine.AllBuiltins(),
+		Procedures:  func(name string) ([]byte, error) { return []byte(quick[name]), nil },
+		SystemClock: func() time.Time { return Monday.Add(fastClock * time.Since(start)) },
+		Builtins:    engine.AllBuiltins(),
 	})
 	return e, s, err
 }

@@ -17,7 +17,7 @@ func TestUploadsHaveAQuota(t *testing.T) {
 	var ahead time.Duration
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}, Procedures: ProcedureFile, Calendars: procedures.Calendar,
-		UploadQuota: 1 << 20, Now: func() time.Time { return time.Now().Add(ahead) },
+		UploadQuota: 1 << 20, SystemClock: func() time.Time { return time.Now().Add(ahead) },
 	})
 	c.Load(Ward)
 	c.Load(Police)
@@ -82,7 +82,7 @@ func TestAnApplicantsFiledUploadsCountForADay(t *testing.T) {
 	var ahead time.Duration
 	c := CityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{},
-		Now: func() time.Time { return time.Now().Add(ahead) },
+		SystemClock: func() time.Time { return time.Now().Add(ahead) },
 	}, ProcedureTexts["permit"])
 	c.Load(Ward + "apply_online: true\n")
 	pat := login(c, portal, "pat")

@@ -80,12 +80,12 @@ func engineOver(ctx context.Context, kind, db string, create bool) (*engine.Engi
 		return nil, nil, err
 	}
 	e, err := engine.Open(ctx, engine.Config{
-		Store:      s,
-		Procedures: ProcedureFile,
-		Calendars:  procedures.Calendar,
-		Now:        func() time.Time { return Monday.Add(time.Since(reformBegan)) },
-		Skew:       -1,
-		Builtins:   engine.AllBuiltins(),
+		Store:       s,
+		Procedures:  ProcedureFile,
+		Calendars:   procedures.Calendar,
+		SystemClock: func() time.Time { return Monday.Add(time.Since(reformBegan)) },
+		Skew:        -1,
+		Builtins:    engine.AllBuiltins(),
 	})
 	return e, s, err
 }

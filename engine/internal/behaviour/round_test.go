@@ -138,7 +138,11 @@ func TestReopeningDoesNotChangeWhetherASilenceWasLate(t *testing.T) {
 
 func TestADistrictFindsARequestFromElsewhereByItsNumber(t *testing.T) {
 	now := Monday
-	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{}), Now: func() time.Time { return now }, Skew: -1}, ProcedureTexts["permit"])
+	c := CityWith(t, engine.Config{
+		Store:       memory.New(memory.Config{}),
+		SystemClock: func() time.Time { return now },
+		Skew:        -1,
+	}, ProcedureTexts["permit"])
 	now = now.Add(time.Minute)
 	parent := c.OpenNow()
 	c.Act(parent, "consult", "an")
@@ -200,14 +204,18 @@ func (s silenceHider) Log(ctx context.Context, district string, after int64) ite
 
 func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
 	s, now := memory.New(memory.Config{}), Monday
-	c := CityWith(t, engine.Config{Store: silenceHider{s}, Now: func() time.Time { return now }, Skew: -1}, ProcedureTexts["permit"])
+	c := CityWith(t, engine.Config{
+		Store:       silenceHider{s},
+		SystemClock: func() time.Time { return now },
+		Skew:        -1,
+	}, ProcedureTexts["permit"])
 	now = now.Add(time.Minute)
 	parent := c.OpenNow()
 	c.Act(parent, "consult", "an")
 	Must(t, c.RunOnce(t.Context()))
 	now = march(9, 9)
 	// Another node ends the child, so that the first learns of it from the log.
-	other := OpenCity(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1})
+	other := OpenCity(t, engine.Config{Store: s, SystemClock: func() time.Time { return now }, Skew: -1})
 	_, err := other.InDistrict("police").Do(t.Context(), c.Row("ward", parent).Children[0].ID, engine.Command{Event: "agree", Actor: "dung"})
 	if RefusalCode(err) != "closed" {
 		t.Fatal(err)

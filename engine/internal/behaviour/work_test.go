@@ -171,12 +171,20 @@ func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
 // The worker's engine has a clock that is a little behind that of the engine which gave the task.
 func TestAWorkerWithASlowClockLosesNoTask(t *testing.T) {
 	ctx, s, now := t.Context(), memory.New(memory.Config{}), Monday
-	ahead := CityWith(t, engine.Config{Store: s, Now: func() time.Time { return now }, Skew: -1}, withTask.Replace(ProcedureTexts["permit"]))
+	ahead := CityWith(t, engine.Config{
+		Store:       s,
+		SystemClock: func() time.Time { return now },
+		Skew:        -1,
+	}, withTask.Replace(ProcedureTexts["permit"]))
 	now = now.Add(time.Minute)
 	id := ahead.OpenWithContact("")
 	now = now.Add(time.Minute)
 	ahead.Act(id, "verify", "an")
-	behind := OpenCity(t, engine.Config{Store: s, Now: func() time.Time { return now.Add(-time.Millisecond) }, Skew: -1})
+	behind := OpenCity(t, engine.Config{
+		Store:       s,
+		SystemClock: func() time.Time { return now.Add(-time.Millisecond) },
+		Skew:        -1,
+	})
 	Must(t, behind.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
 	Must(t, behind.RunOnce(ctx))
 	now = now.Add(time.Minute)

@@ -63,8 +63,8 @@ func serve() error {
 	}
 	n.engine, err = openWhenAvailable(ctx, engineOn(engine.Config{
 		Store: fenceReporter{Store: s, node: n}, Lease: lease, Skew: skew, Poll: 100 * time.Millisecond,
-		Now: func() time.Time { return n.machineNow().Add(time.Duration(n.clock.Load()) * time.Microsecond) },
-		Log: slog.New(errorReporter{slog.DiscardHandler}),
+		SystemClock: func() time.Time { return n.machineNow().Add(time.Duration(n.clock.Load()) * time.Microsecond) },
+		Log:         slog.New(errorReporter{slog.DiscardHandler}),
 	}))
 	if err != nil {
 		return err

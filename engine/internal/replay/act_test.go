@@ -91,7 +91,7 @@ func newOffice(s *scene) *office {
 
 func (o *office) engineOn(s store.Store) *engine.Engine {
 	e, err := engine.Open(o.Context(), engine.Config{
-		Store: s, Now: func() time.Time { return o.now }, Skew: -1, Language: i18n.EN,
+		Store: s, SystemClock: func() time.Time { return o.now }, Skew: -1, Language: i18n.EN,
 		Calendars: func(string) (*calendar.Calendar, error) { return vietnam() },
 		Builtins:  engine.AllBuiltins(),
 	})

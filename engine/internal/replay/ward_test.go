@@ -121,7 +121,7 @@ func newWard(t testing.TB, s store.Store) *ward {
 // start starts a new engine, which has nothing cached.
 func (w *ward) start(s store.Store) {
 	config := engine.Config{
-		Store: s, Now: func() time.Time { return w.now }, Skew: -1, Random: w.random, Language: i18n.EN,
+		Store: s, SystemClock: func() time.Time { return w.now }, Skew: -1, Random: w.random, Language: i18n.EN,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 		Calendars:  func(string) (*calendar.Calendar, error) { return vietnam() },
 		Indicators: func() (*finding.Framework, error) { return nil, nil },

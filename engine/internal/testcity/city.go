@@ -99,11 +99,11 @@ func CityRunning(t *testing.T, permit string) *City {
 func AnotherNode(t testing.TB, s store.Store, now func() time.Time) *City {
 	t.Helper()
 	return OpenCity(t, engine.Config{
-		Store:      s,
-		Procedures: ProcedureFile,
-		Calendars:  procedures.Calendar,
-		Now:        now,
-		Poll:       time.Minute,
+		Store:       s,
+		Procedures:  ProcedureFile,
+		Calendars:   procedures.Calendar,
+		SystemClock: now,
+		Poll:        time.Minute,
 	})
 }
 

@@ -106,7 +106,7 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 		return nil, nil, err
 	}
 	c := engine.Config{
-		Store: s, Calendars: procedures.Calendar, Now: now,
+		Store: s, Calendars: procedures.Calendar, SystemClock: now,
 		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
 		Builtins:   engine.AllBuiltins(),
 	}
