@@ -19,7 +19,7 @@ func TestEveryPackageKeepsTheRules(t *testing.T) {
 // A rule about a path that is gone holds nothing, so a rename must change the rule too.
 func TestRulesNameWhatExists(t *testing.T) {
 	paths := slices.Concat(
-		slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages,
+		slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages, promised,
 		[]string{districts, zoneReader, fsmCaller},
 	)
 	imports := slices.Clone(rendering)

@@ -85,6 +85,90 @@ func checkNamesNothingInternal(info *types.Info, tree *ast.File, report reporter
 
 var readingList = regexp.MustCompile(`(?s)# Reading the code\n.*?\n# `)
 
+// checkPromised reports each exported alias, and each exported name that leads to a struct of package casefile.
+func checkPromised(info *types.Info, tree *ast.File, report reporter) {
+	check := func(name *ast.Ident) {
+		declared := info.Defs[name]
+		if declared == nil || !declared.Exported() {
+			return
+		}
+		if found := casefileStruct(declared.Type(), map[types.Type]bool{}); found != "" {
+			report(name, "%s exposes the struct casefile.%s", name.Name, found)
+		}
+	}
+
+	ast.Inspect(tree, func(n ast.Node) bool {
+		if !isDocumented(n) {
+			return false
+		}
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			check(n.Name)
+		case *ast.ValueSpec:
+			for _, name := range n.Names {
+				check(name)
+			}
+		case *ast.TypeSpec:
+			check(n.Name)
+			if n.Assign.IsValid() {
+				report(n, "%s is an alias: use the original, or declare the type here", n.Name.Name)
+			}
+		}
+		return true
+	})
+}
+
+// casefileStruct returns the name of a struct of package casefile that a caller can reach from a type, through its
+// elements, signatures and visible fields, or "" if there is none.
+func casefileStruct(typ types.Type, seen map[types.Type]bool) string {
+	if seen[typ] {
+		return ""
+	}
+	seen[typ] = true
+
+	if named, ok := types.Unalias(typ).(*types.Named); ok {
+		_, isStruct := named.Underlying().(*types.Struct)
+		if isStruct && named.Obj().Pkg().Path() == module+"engine/casefile" {
+			return named.Obj().Name()
+		}
+	}
+	for _, part := range visibleParts(typ) {
+		if found := casefileStruct(part, seen); found != "" {
+			return found
+		}
+	}
+	return ""
+}
+
+// visibleParts returns the types that a type is made of, as another package sees it.
+func visibleParts(typ types.Type) (visible []types.Type) {
+	switch typ := typ.Underlying().(type) {
+	case *types.Map:
+		return []types.Type{typ.Key(), typ.Elem()}
+	case interface{ Elem() types.Type }:
+		return []types.Type{typ.Elem()}
+	case *types.Signature:
+		return []types.Type{typ.Params(), typ.Results()}
+	case *types.Tuple:
+		for variable := range typ.Variables() {
+			visible = append(visible, variable.Type())
+		}
+	case *types.Struct:
+		for field := range typ.Fields() {
+			if field.Exported() || field.Embedded() {
+				visible = append(visible, field.Type())
+			}
+		}
+	case *types.Interface:
+		for method := range typ.Methods() {
+			if method.Exported() {
+				visible = append(visible, method.Type())
+			}
+		}
+	}
+	return visible
+}
+
 // isDocumented reports whether go doc shows a node, given that it shows the node's parent.
 func isDocumented(n ast.Node) bool {
 	switch n := n.(type) {

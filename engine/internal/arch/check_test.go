@@ -88,6 +88,9 @@ func check(p *pkg) (breaches []string) {
 		if slices.Contains(embedderPackages, p.dir) {
 			checkNamesNothingInternal(p.info, tree, report)
 		}
+		if slices.Contains(promised, p.dir) {
+			checkPromised(p.info, tree, report)
+		}
 		if !in(file, itemStores) {
 			checkItems(p.info, tree, report)
 		}

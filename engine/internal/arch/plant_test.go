@@ -41,6 +41,23 @@ var planted = map[string]string{
 
 import _ "github.com/motcua/motcua/engine/store" // may not import
 `,
+	"engine/view/planted.go": `package planted
+
+import "iter"
+import "github.com/motcua/motcua/engine/casefile"
+
+type Channel = casefile.Channel // is an alias
+
+type Result struct{ Entries map[string][]*casefile.Entry } // exposes the struct casefile.Entry
+
+type inner struct{ Refusal casefile.Refusal }
+
+type Outer struct{ inner } // exposes the struct casefile.Refusal
+
+func (Outer) Journal() iter.Seq[casefile.Entry] { return nil } // exposes the struct casefile.Entry
+
+var Empty = casefile.Case{} // exposes the struct casefile.Case
+`,
 	"engine/store/planted.go": `package planted
 
 import "database/sql"
