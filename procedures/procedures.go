@@ -7,6 +7,8 @@
 //
 //	b, err := procedures.Load("certified-copy")
 //	machine, _, faults := source.Procedure("certified-copy.yaml", b, procedures.Load)
+//
+// The API of this package may change in any release.
 package procedures
 
 import (

@@ -9,6 +9,8 @@
 // The key of an attachment, such as "3f/3fa9…", is its final path in package folder, so any tool can copy a
 // folder into a bucket and back. Until a case refers to the attachment, an empty object "new/3fa9…" marks it as
 // unattached. Content is never copied or moved, so it cannot reappear after it was erased.
+//
+// The API of this package may change in any release.
 package attachmentbucket
 
 import (

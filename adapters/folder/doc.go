@@ -8,4 +8,6 @@
 // the database:
 //
 //	archive := folder.Seals("/var/lib/witness/seals")
+//
+// The API of this package may change in any release.
 package folder

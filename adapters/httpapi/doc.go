@@ -27,4 +27,6 @@
 //     since, the response is 412 and lists the changes. A program's move without it gets 428.
 //   - Accept: text/plain returns the text that the command line prints.
 //   - Accept-Language selects Vietnamese or English.
+//
+// The API of this package may change in any release.
 package httpapi

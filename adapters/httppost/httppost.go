@@ -9,6 +9,8 @@
 //	gateway, err := sender.Gateway(url, "whsec_…")          // for notification.Config.Gateway
 //
 // Each call makes one attempt and stores nothing. Pauses and retries are left to the engine.
+//
+// The API of this package may change in any release.
 package httppost
 
 import (

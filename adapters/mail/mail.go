@@ -4,6 +4,8 @@
 //	plugin := notification.New(notification.Config{Mail: sender}) // for engine.Config.Plugins
 //
 // The package retries nothing and stores nothing; the engine does.
+//
+// The API of this package may change in any release.
 package mail
 
 import (

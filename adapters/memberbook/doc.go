@@ -5,4 +5,6 @@
 // again, after an interruption or with more rows, and undoes no change that a ward has made to its people.
 //
 // sheet.go and role.go read the rows, plan.go and staff.go make files of them, and load.go checks and loads the files.
+//
+// The API of this package may change in any release.
 package memberbook

@@ -5,6 +5,8 @@
 //
 //	s := memory.New(memory.Config{})
 //	defer s.Close()
+//
+// Version 1 will keep [New] and [Config]. The rest of this package may change in any release.
 package memory
 
 import (

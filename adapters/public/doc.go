@@ -9,4 +9,6 @@
 //
 // The pages work without JavaScript, and keep nothing on the server between requests. A receipt is in a cookie, and
 // the answers and the ids of uploaded files travel in the form until it is sent.
+//
+// The API of this package may change in any release.
 package public

@@ -16,4 +16,6 @@
 //
 // The package only uses the values that it is given. It reads no store and checks no
 // permissions, because a response holds only what its reader may see.
+//
+// The API of this package may change in any release.
 package render

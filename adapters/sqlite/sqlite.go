@@ -13,6 +13,8 @@
 //	s, err := sqlite.Open(ctx, sqlite.Config{Path: "motcua.db", Mode: sqlite.Create})
 //	if err != nil { … }
 //	defer s.Close()
+//
+// Version 1 will keep [Open] and [Config]. The rest of this package may change in any release.
 package sqlite
 
 import (

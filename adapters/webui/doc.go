@@ -16,4 +16,6 @@
 // Templates refer to the fields of these models by name, so the compiler does not check
 // them. All pages share one style sheet: a base that the sign-in uses too, followed by the files
 // of the folder style.
+//
+// The API of this package may change in any release.
 package webui

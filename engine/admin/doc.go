@@ -9,6 +9,8 @@
 // Every change is first rehearsed whole, in memory, and nothing is written if that fails. The rehearsal gives the
 // [Effect] in each district (effect.go). A dry run is the rehearsal alone.
 //
+// The API of this package may change in any release.
+//
 // # Districts
 //
 // A district is a tenant, and its register is the history of its configuration. After a merger, a district continues

@@ -17,4 +17,6 @@
 // that does not exist.
 //
 // The guide is cmd/motcua/docs/portal.md.
+//
+// The API of this package may change in any release.
 package applicant

@@ -1,5 +1,7 @@
 // Package audit checks that the history in a store is intact, and proves it to others. It changes no history.
 //
+// The API of this package may change in any release.
+//
 // # Audits
 //
 // An audit replays journals: it re-executes every entry under the rules of its procedure, recomputes the hash chains

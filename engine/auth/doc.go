@@ -4,4 +4,6 @@
 //
 // The package has only values. Package signin finds out who a caller is, and every method of a client checks the
 // caller's right itself.
+//
+// The API of this package may change in any release.
 package auth

@@ -13,6 +13,8 @@
 // The functions take an engine instead of a client, and check no right. They are for the operator, and must not be
 // offered to other users.
 //
+// The API of this package may change in any release.
+//
 // # Epochs
 //
 // A restored database lacks whatever was done after the backup, although applicants and other programs may have seen

@@ -11,6 +11,8 @@
 //
 //	due, provisional, err := c.Due(calendar.Limit{N: 3, Unit: calendar.WorkingDay}, start, nil)
 //
+// Apart from [Date] and [Zone], the API of this package may change in any release.
+//
 // # The rules of counting
 //
 // Legal sources: the Civil Code 2015 (Bộ luật Dân sự, BLDS), articles 144 to

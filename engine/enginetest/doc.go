@@ -51,4 +51,6 @@
 // Without district.yaml, every procedure is in force on the calendar vietnam. Each role is
 // bound to a unit of the same name (with "-" for "_" and "@"), which has a head of that name and
 // a second officer, NAME-2.
+//
+// The API of this package may change in any release.
 package enginetest

@@ -25,6 +25,8 @@
 // Package loop has the rule on buck-passing. This package reads the passes for it from a journal and its trail. A
 // finding is not an accusation. The parties can answer it, but answers never change what is found.
 //
+// The API of this package may change in any release.
+//
 // # Many cases
 //
 // A [Survey] reads a district's log once and collects, for a period, the findings of all

@@ -4,6 +4,8 @@
 // Passing the buck is sending a case away with nothing to show for it, after sitting on it or more than once. [Judge]
 // applies that rule to a list of passes, and says who did it, if the passes show that.
 //
+// The API of this package may change in any release.
+//
 // # Counting returns
 //
 // A return is a handover that sends the work back, and reverses the last handover between the same two parties. So

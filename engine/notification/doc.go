@@ -8,6 +8,8 @@
 //
 // [For] returns a [Client], with which officers choose their topics, language and telephone number.
 //
+// The API of this package may change in any release.
+//
 // # What is sent, and when
 //
 // The engine sends notifications during [engine.Engine.Run], [engine.Engine.RunOnce] and [engine.Engine.Advance]. They

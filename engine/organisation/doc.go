@@ -16,4 +16,6 @@
 // A unit's id is opaque and never reused. A unit that takes over from dissolved units names
 // them in Succeeds, and a district that takes over from others names them in Continues. Their
 // open cases then belong to it.
+//
+// The API of this package may change in any release.
 package organisation

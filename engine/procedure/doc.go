@@ -9,6 +9,8 @@
 //	if m == nil { … report the errors; each has a path and a message in both languages … }
 //	m.Next("sign", "send_back", 0) // "compare", true
 //
+// The API of this package may change in any release.
+//
 // # Compiling
 //
 // Types named XDef mirror the file: they keep its order and shorthand, and their guards

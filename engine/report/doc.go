@@ -5,6 +5,8 @@
 //
 //	overview, err := report.For(client).Overview(ctx, report.OverviewQuery{})
 //
+// The API of this package may change in any release.
+//
 // # Choosing a method
 //
 //   - [Client.Overview] returns a [City]: the current figures of one district or of many. It reads stored summaries, so

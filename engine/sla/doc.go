@@ -10,4 +10,6 @@
 //     does not rewrite history.
 //   - [Counter.NextAlarm] says when the timer next needs attention.
 //   - [Timer.KeepLimit] records a limit before it is replaced, so that no extension or restart hides a delay.
+//
+// The API of this package may change in any release.
 package sla

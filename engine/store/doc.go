@@ -33,4 +33,6 @@
 //	case store.Conflict: // another change came first: load and decide again
 //	case store.Failed:   // the change can never win: see out[0].Err
 //	}
+//
+// The API of this package may change in any release.
 package store

@@ -14,6 +14,8 @@
 // dates in them. A function NewX builds the response X from values that need no store, such as a
 // procedure's file. To show a response as text, SVG, CSV or a workbook, use package
 // [github.com/motcua/motcua/adapters/render].
+//
+// Version 1 will keep the API of this package.
 package view
 
 import (

@@ -5,6 +5,8 @@
 //
 //	url := pgtest.Start(t) // skips t if PostgreSQL is not available
 //	s, err := postgres.Open(ctx, postgres.Config{URL: url, Mode: postgres.Create})
+//
+// The API of this package may change in any release.
 package pgtest
 
 import (

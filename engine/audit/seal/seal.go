@@ -8,6 +8,8 @@
 //
 //	next, err := seal.Parse(text)
 //	err = next.Extends(last, &proof) // nil if nothing that last covers has changed
+//
+// The API of this package may change in any release.
 package seal
 
 import (

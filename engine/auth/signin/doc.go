@@ -9,6 +9,8 @@
 //	who, err := a.AuthenticateToken(ctx, token.Secret)
 //	cases, err := eng.As(who).Cases(ctx, view.Query{Open: true})
 //
+// The API of this package may change in any release.
+//
 // # Guarantees
 //
 //   - The database holds no secret that signs anyone in. It stores hashes of tokens,

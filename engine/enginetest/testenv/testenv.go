@@ -3,6 +3,8 @@
 //
 // The everyday run is "go test ./...", and needs only Go. The build tag "full", which test.sh sets, adds the tests that
 // need a server, a browser, another program or much time.
+//
+// The API of this package may change in any release.
 package testenv
 
 import (

@@ -3,6 +3,8 @@
 //
 //	observe, err := Observer(otel.GetTracerProvider(), otel.GetMeterProvider())
 //	eng, err := engine.Open(ctx, engine.Config{Store: s, Observe: observe})
+//
+// The API of this package may change in any release.
 package otel
 
 import (

@@ -7,6 +7,8 @@
 //	plugin := webhook.New(webhook.Config{Sender: sender}) // package adapters/httppost has a Sender
 //	eng, err := engine.Open(ctx, engine.Config{Store: s, Plugins: []engine.Plugin{plugin}})
 //
+// The API of this package may change in any release.
+//
 // # What is sent
 //
 // A webhook gets one post for each entry that is written after the webhook was added, in the cases of its district and

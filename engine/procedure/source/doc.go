@@ -16,4 +16,6 @@
 //
 // Even hostile input takes at most a few seconds, because the limits of 256 KB and 16 levels
 // of nesting are checked before the parser runs.
+//
+// The API of this package may change in any release.
 package source

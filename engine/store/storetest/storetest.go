@@ -6,6 +6,8 @@
 //	}
 //
 // A check that only some stores can pass depends on [Capabilities], never on which store it is.
+//
+// The API of this package may change in any release.
 package storetest
 
 import (
