@@ -15,7 +15,7 @@
 #   ./test.sh rows     the row times of every sample table from every office hour of a year, instead of one in 97
 #   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
-#   ./test.sh release  a release for this machine, with its archive, package and image; as root, also the package's installation
+#   ./test.sh release  apidiff against the changelog, and a release for this machine, with its archive, package and image; as root, also the package's installation
 #   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
 #   ./test.sh fuzz     100 new random cases of each property instead of 40 fixed ones (RAPID_CHECKS), 300 new walks instead of 20, and every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it

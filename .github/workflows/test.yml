@@ -15,6 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # the API is compared with the previous release
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:

@@ -5,7 +5,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -40,17 +39,21 @@ func readOperations(t *testing.T) map[string]string {
 	return table
 }
 
-// libraryOperations returns the operations among the exported names of the core and its features.
+// libraryOperations returns the operations of the core and its features: the exported functions that take a context,
+// and the exported methods of their main types.
 func libraryOperations() (names []string) {
-	const packages = `(?m)^package (?:engine/(?:\w+/)?)?(engine|signin|admin|audit|backup|notification|report|webhook)\n((?:\t.*\n)+)`
-	for _, p := range searchSource(packages, "engine/internal/arch/testdata/surface.txt") {
-		for _, function := range matches(regexp.MustCompile(`(?m)^\tfunc (\w+)\(ctx `), p[2]) {
-			names = append(names, p[1]+"."+function)
-		}
-		for _, receiver := range regexp.MustCompile(`(?m)^\ttype (Client|Engine|Access|Sealer)\{.*\n((?:\t\t.*\n)+)`).FindAllStringSubmatch(p[2], -1) {
-			for _, method := range matches(regexp.MustCompile(`(?m)^\t\t(\w+)\(`), receiver[2]) {
-				names = append(names, p[1]+"."+receiver[1]+"."+method)
-			}
+	const (
+		method   = `\((?:\w+ )?\*?(Client|Engine|Access|Sealer)\) ([A-Z]\w*)\(`
+		function = `([A-Z]\w*)\(\s*ctx\b`
+	)
+	folders := []string{
+		"engine", "engine/admin", "engine/audit", "engine/auth/signin", "engine/backup", "engine/notification",
+		"engine/notification/webhook", "engine/report",
+	}
+	for _, folder := range folders {
+		for _, m := range searchSource(`(?m)^func (?:`+method+`|`+function+`)`, folder+"/*.go") {
+			parts := filter(m[1:], func(part string) bool { return part != "" })
+			names = append(names, filepath.Base(folder)+"."+strings.Join(parts, "."))
 		}
 	}
 	return names

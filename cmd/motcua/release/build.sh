@@ -5,7 +5,8 @@
 #
 # For each of MOTCUA_PLATFORMS it writes an archive with third-party notices, for Linux also a Debian
 # package and a container image, and at the end SHA256SUMS. It needs Go, git, GNU tar, and Debian's
-# ca-certificates and tzdata for the image. The tools nfpm, umoci and go-md2man are pinned in go.mod, here.
+# ca-certificates and tzdata for the image. Its tools are pinned in go.mod, here.
+# It builds nothing if the changelog omits a break of the API; see breaks.sh.
 set -euo pipefail
 umask 022
 
@@ -26,6 +27,7 @@ cd "$here/../../.."
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH CGO_ENABLED=0
 created=$(date --utc --date="@$SOURCE_DATE_EPOCH" +%FT%TZ)
+"$here/breaks.sh"
 go -C "$here" build -trimpath -o "$work/" tool
 
 # notice TITLE FILE... prints licence texts, and fails if there is none.

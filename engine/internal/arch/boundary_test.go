@@ -213,6 +213,3 @@ var internalMention = sync.OnceValue(func() *regexp.Regexp {
 	name := "(" + strings.Join(names, "|") + ")"
 	return regexp.MustCompile(`internal/|\b[Pp]ackage\s` + name + `\b|\b` + name + `\.[A-Z]\w*`)
 })
-
-// isPublic reports whether another module can import a package.
-func isPublic(p *pkg) bool { return p.types.Name() != "main" && !isInternal(p.dir) }

@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# Compares the packages that version 1 will keep with the previous release, and fails if the changelog omits a break.
+set -euo pipefail
+
+previous=0.5.0 commit=261f99f7c5de2d8077de4ffc8339b77a628b8b37
+
+here=$(cd "$(dirname "$0")" && pwd)
+cd "$here/../../.."
+if [ "$(git rev-parse --is-shallow-repository)" = true ] && ! git cat-file -e "$commit" 2>/dev/null; then
+  echo "the API is not compared with $previous, which this shallow clone lacks; run git fetch --unshallow" >&2
+  exit 0
+fi
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+go -C "$here" build -trimpath -o "$work/" golang.org/x/exp/cmd/apidiff
+git archive --prefix=previous/ "$commit" | tar -x -C "$work"
+
+# Only what the changelog has in backquotes, above the previous release, counts as named.
+named=$(sed "/^## $previous /,\$d" CHANGELOG.md | awk -F '`' '{ for (i = 2; i < NF; i += 2) print $i }')
+
+status=0
+for package in engine engine/view engine/errs; do
+  (cd "$work/previous" && "$work/apidiff" -w "$work/api" "./$package")
+  "$work/apidiff" -incompatible "$work/api" "./$package" >"$work/breaks"
+
+  # A line reads "- Case.Due: removed". It recurs for each type that embeds Case, so the last name, Due, is enough.
+  while read -r _ change; do
+    name=${change%%[:,]*}
+    if ! grep -qwF -- "${name##*.}" <<<"$named"; then
+      echo "CHANGELOG.md does not name this break of $package since $previous: $change" >&2
+      status=1
+    fi
+  done <"$work/breaks"
+done
+exit "$status"
