@@ -760,7 +760,8 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 	)
 	short := func(version int, steps string) source.File {
 		return source.File{Name: "short.yaml", Text: fmt.Appendf(nil,
-			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 5 working days\nsteps:\n%s", version, steps)}
+			"language: 1\nprocedure: short\nversion: %d\ntitle: Thư | Letter\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 5 working days\nsteps:\n%s",
+			version, steps)}
 	}
 	for steps, want := range map[string]string{
 		work + sign:              "1 case migrated; 1 stayed", // one must finish the scan

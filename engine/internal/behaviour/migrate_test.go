@@ -620,7 +620,8 @@ func TestARenamedStepKeepsItsHolderAndItsLateness(t *testing.T) {
 		t.Fatalf("Migrate with a map says:\n%s\nwant 2 cases migrated and nothing waived", render.Text(doc, "en"))
 	}
 	after := c.CaseOf("ward", signing)
-	if after.State != "check" || after.StateTitle != "Sign" || !after.AnyOverdue || !after.EarliestDue.Equal(*before.EarliestDue) || after.Holder.Unit != before.Holder.Unit ||
+	if after.State != "check" || after.StateTitle != "Sign" || !after.AnyOverdue ||
+		!after.EarliestDue.Equal(*before.EarliestDue) || after.Holder.Unit != before.Holder.Unit ||
 		len(after.Findings) != len(before.Findings) || after.Journal[0].Message != before.Journal[0].Message ||
 		after.Journal[0].ToTitle != before.Journal[0].ToTitle || c.CaseOf("ward", checking).State != "examine" {
 		t.Errorf("the case was\n%s\nand is\n%s", render.Text(before, "en"), render.Text(after, "en"))

@@ -51,7 +51,11 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 	if got, _ := draw(c.InDistrict("ward"), nil); slices.Equal(got, want[:5]) {
 		t.Error("the later cases change nothing, so this test shows nothing")
 	}
-	for name, from := range map[string]*engine.Client{"the ward": c.InDistrict("ward"), "an audit copy": c.MustBackUp(backup.Options{ForAudit: true}).InDistrict("")} {
+	sources := map[string]*engine.Client{
+		"the ward":      c.InDistrict("ward"),
+		"an audit copy": c.MustBackUp(backup.Options{ForAudit: true}).InDistrict(""),
+	}
+	for name, from := range sources {
 		if got, how := draw(from, sealed.UpTo); !slices.Equal(got, want[:5]) || how.Among != 30 {
 			t.Errorf("%s draws %v from %d", name, got, how.Among)
 		}

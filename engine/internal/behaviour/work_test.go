@@ -51,8 +51,11 @@ func TestAProgramDoesItsStep(t *testing.T) {
 				t.Fatalf("waiting: %+v", waiting)
 			}
 			for _, cmd := range []engine.Command{
-				{Event: "found", Actor: "an", Input: found.Input}, {Event: "withdraw", Actor: engine.ActorProgram}, {Event: engine.Claim, Actor: engine.ActorProgram},
-				{Event: engine.Note, Actor: engine.ActorProgram, Input: map[string]any{engine.KeyReason: "x"}}, {Event: engine.TakeBack, Actor: engine.ActorProgram},
+				{Event: "found", Actor: "an", Input: found.Input},
+				{Event: "withdraw", Actor: engine.ActorProgram},
+				{Event: engine.Claim, Actor: engine.ActorProgram},
+				{Event: engine.Note, Actor: engine.ActorProgram, Input: map[string]any{engine.KeyReason: "x"}},
+				{Event: engine.TakeBack, Actor: engine.ActorProgram},
 			} {
 				cmd.Base = c.BaseAt(id, 2)
 				if _, err := c.Do(ctx, id, cmd); RefusalCode(err) != "not_yours" {

@@ -35,7 +35,8 @@ func proved(t testing.TB) (*ward, view.CaseProof) {
 	w := newWard(t, inMemory())
 	w.play(slices.Insert(week(), 7, load(monday.Add(4*time.Hour), "an", closedOn("2026-04-01")))...)
 	w.play(open(thursday.Add(time.Hour), "unsealed"))
-	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("late"), audit.ProofOptions{Seals: w.seals, Values: []string{"name", engine.ActorApplicant}})
+	options := audit.ProofOptions{Seals: w.seals, Values: []string{"name", engine.ActorApplicant}}
+	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("late"), options)
 	must(t, err)
 	return w, doc
 }
