@@ -197,7 +197,8 @@ func hashLog(ctx context.Context, st store.Store, district string) (entries int6
 func timeAudit(ctx context.Context, st store.Store, seals seal.Archive) (rate, cpu float64, err error) {
 	began := time.Now()
 	cpuBefore := ownCPU()
-	verdict, err := audit.Replay(ctx, counting(st).Store, audit.Options{Seals: seals}) // with the checks of the store itself
+	// The unwrapped store is audited, so that its own checks run too.
+	verdict, err := audit.Replay(ctx, counting(st).Store, audit.Options{Seals: seals})
 	took := time.Since(began)
 	if err != nil {
 		return 0, 0, err
