@@ -41,7 +41,7 @@ func newCatalogueFixture(t *testing.T) *fixture {
 	return f
 }
 
-// A robot that knows no procedure takes every offer to its result with nothing but the pages' links and forms: with an
+// A robot that knows no procedure takes every offer to its result with nothing but the pages' links and forms: with a
 // login, if the offer is online, and with a receipt from the desk.
 func TestARobotTakesEveryOfferToItsResult(t *testing.T) {
 	f := newCatalogueFixture(t)

@@ -354,7 +354,7 @@ func explainCause(err error) (explanation i18n.Text, isComplete bool) {
 		{errors.Is(err, syscall.EISDIR), "it is a folder", true},
 		{errors.Is(err, syscall.ENOSPC), "the disk is full", true},
 		{errors.Is(err, fs.ErrPermission), "permission denied", true},
-		{errors.Is(err, store.ErrReadOnly), "this login has read-only access", true},
+		{errors.Is(err, store.ErrReadOnly), "this user has read-only access", true},
 		{errors.Is(err, syscall.EROFS), "the disk is read-only", true},
 		{errors.Is(err, syscall.EADDRINUSE), "the address is already in use", true},
 		{code == sqliteFull || state == stateDiskFull, "the disk is full", true},
