@@ -1,0 +1,93 @@
+package pagetest
+
+import (
+	"math"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/backup"
+)
+
+// audit presses the button on an audit page, lets the audit run, and returns the page with the result.
+func (p *fixture) audit(who, address string) response {
+	p.t.Helper()
+	p.post(who, address, nil)
+	p.check(p.RunOnce(p.t.Context()))
+	return p.get(who, address)
+}
+
+// An auditor or a head can audit the journal and gets the result in words.
+func TestJournalIsAuditedFromThePage(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.fileCase("Lê Văn Tám")
+	p.move(number, "an", "submit")
+	p.expect(p.get("an", "/audit"), 200, `Kiểm tra ngay</button>`, `<a href="/audit" aria-current="page">`)
+	p.expect(p.post("binh", "/audit", nil), http.StatusForbidden)
+	p.post("an", "/audit", nil)
+	p.expect(p.get("an", "/audit?progress"), 200, "đang chờ bắt đầu", "<progress", "Ngừng cập nhật trang này")
+	p.expect(p.get("an", "/audit"), 200, "Theo dõi tiến độ")
+	p.expect(p.audit("an", "/audit"), 200, "<b>Nhất quán: mọi mục nhật ký đều đúng quy tắc</b>", "<b>3 mục của 2 hồ sơ</b>",
+		"Không có niêm phong thì không loại trừ được việc nhật ký đã bị viết lại.")
+	p.expectNone(p.audit("an", "/audit"), "Dấu đối chiếu", "Mã khởi tạo", "XES", "motcua audit") // a head is no auditor
+	audited, _ := newAdministered(t)
+	p.expect(audited.audit("oanh", "/audit"), 200, "Dấu đối chiếu", "Mã khởi tạo", "motcua audit witness",
+		`name="from" type="date" value="2026-11-01"`)
+	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200,
+		"Đã kiểm tra lại <b>2 mục</b>", "Mã băm của mục này: <code>", `rel="next" href="/cases/`+number+`?entry=2"`)
+	p.expect(p.get("binh", "/audit"), http.StatusForbidden)
+	if page := p.get("binh", "/"); strings.Contains(page.text, `href="/audit"`) {
+		t.Error("who may not audit is shown the way there")
+	}
+
+	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), math.MaxInt64, "owner"); n != 1 || err != nil { // without any entry for it
+		t.Fatalf("Erase = %d, %v; want 1", n, err)
+	}
+	p.expect(p.audit("an", "/audit"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
+	p.expect(p.get("an", "/audit"), 200, "CHƯA XÁC MINH", "Số hồ sơ đã tính: 2; không tính được: 0.")
+}
+
+// Every page names the lost hours for a week, and the audit page for good.
+func TestPagesNameTheLostHours(t *testing.T) {
+	p := newFixture(t)
+	if _, err := backup.BeginEpoch(t.Context(), p.Engine, "xa-a"); err != nil {
+		t.Fatal(err)
+	}
+	const lost = "đến 16/11/2026 09:00:00 có thể không còn"
+	p.expect(p.get("binh", "/"), 200, lost, "tiếp nhận lại")
+	if err := p.Advance(t.Context(), monday.AddDate(0, 0, 8)); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(p.get("binh", "/").text, lost) {
+		t.Error("the notice stays")
+	}
+	p.expect(p.get("an", "/audit"), 200, lost)
+}
+
+func TestAnInspectorDrawsASample(t *testing.T) {
+	p := newFixture(t)
+	first := p.fileCase("Trần Thị Nở")
+	p.fileCase("Lê Văn Tám")
+	p.expect(p.get("an", "/audit/sample?sample=5&seed=48213&entries=1"), 200, "Chọn trong 1 hồ sơ", first)
+
+	// In December, the sample leaves November out unless it is asked for it.
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 1, 0)))
+	const address = "/audit/sample?sample=5&seed=1"
+	page := p.get("an", address)
+	p.expect(page, 200, "01/12/2026", "16/12/2026")
+	p.expectNone(page, first)
+	p.expect(p.get("an", address+"&to=2026-11-16"), 200, first, "01/11/2026", "16/11/2026")
+	p.expect(p.get("an", address+"&from=soon"), http.StatusUnprocessableEntity)
+}
+
+func TestAReplayStaysInTheJournal(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileForSignature(1)[0]
+	act.move(number, "chi", "send_back")
+	address := "/cases/" + number
+	act.expect(act.get("an", address+"?journal&entry=2"), 200,
+		`rel="prev" href="`+address+`?entry=1&journal"`, `rel="next" href="`+address+`?entry=3&journal"`)
+}

@@ -1,0 +1,143 @@
+package pagetest
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// A leader reminds and asks, the officer finds that on the desk and answers, and the leader reads
+// the answer in full and accepts it.
+func TestLeaderAsksAndAccepts(t *testing.T) {
+	p := newFixture(t)
+	p.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "binh", "claim")
+	address := "/cases/" + number
+	p.expect(p.get("chi", address), http.StatusOK, `<a class="act" href="`+address+"?do="+engine.Remind, ">Yêu cầu giải trình</a>")
+	p.press("chi", p.get("chi", address+"?do="+engine.Remind), number, engine.Remind, url.Values{"value.reason": {"Trình trong hôm nay"}})
+	p.expect(p.get("binh", "/"), http.StatusOK, "Phạm Chi")
+	p.expect(p.get("binh", address), http.StatusOK, "Lãnh đạo chỉ đạo", ": <q>Trình trong hôm nay</q>")
+
+	p.press("chi", p.get("chi", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao chưa trình?"}})
+	p.expect(p.get("binh", "/"), http.StatusOK, `#question">Giải trình</a>`)
+	p.press("binh", p.get("binh", address), number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+
+	page := p.get("chi", address)
+	p.expect(page, http.StatusOK, "Lê Thị Bình đã giải trình", "Phạm Chi: Vì sao chưa trình?",
+		"<p><q>Tôi đi tập huấn</q></p>", `class="act">Chấp nhận giải trình<`)
+	if strings.Count(page.text, `class="act"`) != 1 {
+		t.Error("the page has more than one filled button")
+	}
+	if page = p.press("chi", page, number, engine.AcceptAnswer, nil); page.Code != http.StatusOK || strings.Contains(page.text, "Bình đã giải trình,") {
+		t.Errorf("the accepted answer still awaits a review: %d", page.Code)
+	}
+	p.move(number, "binh", "submit")
+	p.expect(p.get("chi", address+"?journal"), http.StatusOK, "<h2>Đã đôn đốc</h2>", "<q>Trình trong hôm nay</q> <small>09:00 16/11, Lê Thị Bình: giải trình")
+}
+
+// A late case unfolds its picture for a leader. It asks its holder for no answer, even once it has gone to a colleague.
+func TestLeaderReassignsALateCase(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "binh", "claim")
+	const folded, explain, link = `<details class="course">`, `>Giải trình</a>`, `href="/reassign?from=binh"`
+	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, folded)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
+	p.expectNone(p.get("binh", "/"), explain, "cần giải trình")
+	late := p.get("binh", "/cases/"+number)
+	p.expect(late, http.StatusOK, folded, `id="findings"`)
+	p.expectNone(late, explain, "Chưa có giải trình")
+	p.expectNone(p.get("an", "/cases/"+number), folded)
+	if strings.Contains(p.get("binh", "/cases?officer=binh").text+p.get("chi", "/cases?officer=binh").text, link) {
+		t.Error("somebody who does not lead Binh is offered the reassignment")
+	}
+	p.expect(p.get("an", "/cases?officer=binh"), http.StatusOK, link)
+	narrowed := p.get("an", "/cases?officer=binh&procedure=permit")
+	p.expect(narrowed, http.StatusOK, "Trần Thị Nở")
+	p.expectNone(narrowed, link)
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, link)
+	p.expect(p.get("an", "/reassign?from=binh"), http.StatusOK, `name="to" value="an"`)
+
+	const address = "/reassign?from=binh&to=an"
+	p.expect(p.post("chi", address, nil), http.StatusOK, "Vẫn do Lê Thị Bình giữ", "Chỉ người đứng đầu")
+	p.expect(p.get("an", address), http.StatusOK, "Sẽ giao 1 hồ sơ của Lê Thị Bình cho Nguyễn Văn An.", "Trần Thị Nở", `action="`+address+`"`)
+	p.expect(p.post("an", address, nil), http.StatusOK, "Đã giao 1 hồ sơ")
+	p.expect(p.post("an", address, nil), http.StatusOK, "không giữ hồ sơ nào")
+	p.expectNone(p.get("binh", "/"), explain, number)
+}
+
+// An officer whom both a leader and a finding ask has one form, and types the explanation once.
+func TestAnExplanationIsTypedOnce(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "binh", "claim")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8))) // idle for more than five working days
+	address := "/cases/" + number
+	p.press("an", p.get("an", address+"?do="+engine.AskExplanation), number, engine.AskExplanation, url.Values{"value.reason": {"Vì sao trễ?"}})
+	p.expect(p.get("binh", "/"), http.StatusOK, `href="`+address+`#question">Giải trình</a>`)
+	page := p.get("binh", address)
+	if _, question, _ := strings.Cut(page.text, `id="question"`); strings.Count(question, "<textarea") != 1 {
+		t.Errorf("the link does not lead to one form:\n%s", question)
+	}
+	p.expect(page, http.StatusOK, "?do="+engine.AnswerFinding) // the API calls it possible, so it is among the other moves
+	p.press("binh", page, number, engine.Explain, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+	page = p.get("binh", address+"?do="+engine.AnswerFinding)
+	p.expect(page, http.StatusOK, `value="`+engine.AnswerFinding+`"`, "required>Tôi đi tập huấn</textarea>")
+}
+
+// An administrator replaces the readers of a confidential case with a new officer.
+func TestAnAuditorAdmitsAReaderOnThePage(t *testing.T) {
+	for _, auditor := range []string{cityAuditor, "em"} {
+		p := newFixtureWith(t, permit+"confidential: true\n")
+		p.load(cityFile)
+		const control = "  kiem-tra: {title: Kiểm tra | Control, officers: {em: [auditor]}}\n"
+		ward := strings.Replace(wardFile, "roles: {desk", control+`roles: {auditor: ["thanh-pho:thanh-tra"], desk`, 1)
+		p.load(ward)
+		p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
+		number := p.fileCase("Trần Thị Nở")
+		address := "/cases/" + number
+		p.expect(p.get("an", address), http.StatusOK, "Người được tiếp cận hồ sơ", "<dd>Nguyễn Văn An, Lê Thị Bình</dd>", "?do="+engine.Admit)
+		p.load(strings.Replace(ward,
+			"head: an, officers: {an: {name: Nguyễn Văn An, roles: [desk]}, binh: {name: Lê Thị Bình, roles: [desk]}}",
+			"officers: {moi: {name: Vũ Thị Mới, roles: [desk]}}", 1))
+		p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
+		p.expect(p.get("moi", address), http.StatusNotFound)
+
+		form := p.get(auditor, address+"?do="+engine.Admit)
+		p.expect(form, http.StatusOK, "Không ai có mặt ở đó được tiếp cận hồ sơ", "Vũ Thị Mới", `Xác nhận</button> <a href`) // and no button for a draft
+		p.expect(p.press(auditor, form, number, engine.Admit, url.Values{"officer": {"moi"}, "value.reason": {"Mới được bổ nhiệm"}}), http.StatusOK)
+		p.expect(p.get("moi", address), http.StatusOK, "Trần Thị Nở", "<dd>Vũ Thị Mới</dd>")
+	}
+}
+
+func TestTheDeskOfAHeadLinksToUnansweredFindings(t *testing.T) {
+	p := newFixture(t)
+	p.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
+	late := p.fileCase("Trần Thị Nở")
+	p.move(late, "an", "claim") // the head of the desk is named, so the finding goes to Chi
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
+	loop := p.fileCase("Hà Văn Tư")
+	for range 3 {
+		p.move(loop, "binh", "submit")
+		p.press("chi", p.get("chi", "/cases/"+loop+"?do=send_back"), loop, "send_back", url.Values{"value.reason": {"Không thuộc thẩm quyền"}})
+	}
+	const address = "/cases?follow_up=true"
+	p.expect(p.get("chi", "/"), http.StatusOK, address+`">2 hồ sơ`)
+	p.check(p.RunOnce(t.Context())) // the summaries must give the same count
+	p.expect(p.get("chi", "/"), http.StatusOK, address+`">2 hồ sơ`)
+	if strings.Contains(p.get("an", "/").text+p.get("binh", "/").text, address) {
+		t.Error("a party to the findings has the link")
+	}
+	list := p.get("chi", address)
+	p.expect(list, http.StatusOK, loop, late)
+	if strings.Index(list.text, loop) > strings.Index(list.text, late) {
+		t.Error("the loop does not come first")
+	}
+	p.press("an", p.get("an", "/cases/"+late+"?do="+engine.AnswerFinding), late, engine.AnswerFinding, url.Values{"value.reason": {"Tôi đi tập huấn"}})
+	p.expect(p.get("chi", "/"), http.StatusOK, address+`">1 hồ sơ`)
+}

@@ -1,0 +1,145 @@
+package pagetest
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// hoursOn returns the time some hours after Monday at 09:00.
+func hoursOn(n int) time.Time { return monday.Add(time.Duration(n) * time.Hour) }
+
+// moveAt makes a move some hours after Monday at 09:00.
+func (act *fixture) moveAt(hours int, number, officer, event string) {
+	act.t.Helper()
+	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
+	act.move(number, officer, event)
+}
+
+// expectPath checks the segments of a case, with times in hours after Monday at 09:00, and returns its timeline.
+func (act *fixture) expectPath(hours int, number string, want ...string) view.Timeline {
+	act.t.Helper()
+	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
+	c, err := act.Operator().Case(act.t.Context(), number)
+	act.check(err)
+	var got []string
+	for _, s := range c.Timeline.Segments {
+		text := fmt.Sprintf("%s %.0f-%.0f", c.Timeline.Lanes[s.Lane].Title, s.From.Sub(monday).Hours(), s.To.Sub(monday).Hours())
+		if s.Returned {
+			text += " returned"
+		}
+		if s.Kind == view.SegmentPaused {
+			text += " " + s.Title
+		}
+		if !s.OverAt.IsZero() {
+			text += fmt.Sprintf(" over at %v", s.OverAt.Sub(monday).Hours())
+		}
+		got = append(got, text)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		act.t.Errorf("path of %s (-want +got):\n%s", number, diff)
+	}
+	return c.Timeline
+}
+
+// A claim begins no bar, and a wait or a suspension is charged to nobody.
+func TestPictureFollowsTheHolder(t *testing.T) {
+	const suspend = "everywhere:\n  suspend: {title: Dừng | Suspend, by: desk, suspends: Chờ tòa | Until the court rules}\n"
+	act := newFixtureWith(t, strings.Replace(permit, "everywhere:\n", suspend, 1))
+	number := act.fileCase("Trần Thị Nở")
+	if c, err := act.As(view.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number); c.Applicant != "" || err != nil {
+		t.Errorf("an officer whose unit never had the case reads %q, %v", c.Applicant, err)
+	}
+	act.moveAt(1, number, "an", "claim")
+	act.moveAt(2, number, "an", "submit")
+	act.moveAt(4, number, "chi", "send_back")
+	act.moveAt(5, number, "an", "ask")
+	act.moveAt(6, number, "an", "bring")
+	act.moveAt(7, number, "an", "suspend")
+	got := act.expectPath(240, number,
+		"Một cửa 0-2", "Lãnh đạo 2-4", "Một cửa 4-5 returned", "Một cửa 5-6 Chờ người nộp", "Một cửa 6-7", "Một cửa 7-240 Tạm đình chỉ")
+	if got.Lanes[0].Used.Round(time.Second) != 4*time.Hour || got.Lanes[0].Excess > 0 || len(got.Loops) > 0 {
+		t.Errorf("want 4 hours at the desk, and neither an excess nor a loop: %+v", got)
+	}
+}
+
+// The leaders are allowed their first visit's limit, from Monday at 10:00 to Tuesday's close: 14 hours. They used two
+// on Monday, so their time runs out on Wednesday at 14:00. In all they use 42 hours, because 24 November is a holiday.
+// Chi held the case in every visit, so she answers for all 28 hours over.
+func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Trần Thị Nở")
+	for _, round := range [][2]int{{1, 2}, {5, 6}, {24, 216}} {
+		act.moveAt(round[0], number, "an", "submit")
+		act.moveAt(round[1], number, "chi", "send_back")
+	}
+	act.expectPath(217, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-5 returned", "Lãnh đạo 5-6",
+		"Một cửa 6-24 returned", "Lãnh đạo 24-216 over at 53", "Một cửa 216-217 returned")
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK,
+		"<h2>Thời gian mất ở: Phạm Chi (Lãnh đạo) 100%</h2>", `class="timeline is-overdue"`,
+		"<li>Lãnh đạo chiếm 42 giờ: vượt 28 giờ</li>",
+		"<li>Chuyển qua chuyển lại: 3 lần trả lại", `<a href="/cases/`+number+`?entry=2"><title>Lãnh đạo: Ký, 1 giờ`)
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "Hồ sơ quay lại không được tính thời hạn mới")
+
+	user := "chi"
+	b, site := act.browse(&user)
+	b.Open(site + "/cases/" + number)
+	b.Inspect("picture-loop")
+}
+
+func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Trần Thị Nở")
+	act.moveAt(1, number, "binh", "submit")
+	act.moveAt(2, number, "binh", "withdraw")
+	act.check(act.Advance(t.Context(), hoursOn(26)))
+	_, err := act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: engine.Reopen, Input: map[string]any{"reason": "Rút nhầm"}})
+	act.check(err)
+	act.move(number, "chi", engine.Confirm)
+	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-27")
+	if desk := got.Lanes[0]; desk.Used != 9*time.Hour || desk.Excess != 8*time.Hour {
+		t.Errorf("want 9 hours at the desk, of which the 8 of the false ending are excess: %+v", got)
+	}
+	// The leaders use up their own 14 hours on Wednesday at 17:00.
+	act.expectPath(240, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-240 over at 56")
+	user := "an"
+	b, site := act.browse(&user)
+	b.Open(site + "/cases/" + number)
+	b.Inspect("picture-reopened")
+}
+
+// An examines and Bình signs, both at the desk. They send the case to and fro three times.
+func TestPictureShowsBothOfficersOfALoopInsideOneUnit(t *testing.T) {
+	act := newFixture(t)
+	act.load(strings.NewReplacer(
+		"Bình, roles: [desk]", "Bình, roles: [signer]",
+		"signer: [lanh-dao]", "signer: [mot-cua]",
+		"Chi, roles: [signer]", "Chi, roles: []",
+	).Replace(wardFile))
+
+	number := act.fileCase("Trần Thị Nở")
+	for _, hours := range []int{1, 5, 24} {
+		act.move(number, "an", engine.Claim)
+		act.moveAt(hours, number, "an", "submit")
+		act.move(number, "binh", engine.Claim)
+		act.moveAt(hours+1, number, "binh", "send_back")
+	}
+
+	const an, binh = "Nguyễn Văn An (Một cửa)", "Lê Thị Bình (Một cửa)"
+	picture := act.expectPath(26, number, an+" 0-1", binh+" 1-2", an+" 2-5 returned", binh+" 5-6",
+		an+" 6-24 returned", binh+" 24-25", an+" 25-26 returned")
+	if len(picture.Lanes) != 2 || len(picture.Loops) != 1 {
+		t.Fatalf("want a lane for each officer, and one loop: %+v", picture)
+	}
+	if loop := picture.Loops[0]; loop.Last != 6 || loop.Returns != 3 {
+		t.Errorf("want a loop of three returns that ends with the last: %+v", loop)
+	}
+	act.expect(act.get("an", "/cases/"+number), http.StatusOK, "<title>"+an+":", "<title>"+binh+":")
+}

@@ -1,0 +1,152 @@
+package pagetest
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+)
+
+const surveyedPermit = `language: 1
+procedure: permit
+version: 1
+title: Permit
+legal: {basis: [Land law]}
+roles: {desk: Desk, signer: Signatory, survey: Survey office}
+data:
+  owner: {type: string, personal: true, title: Owner}
+clocks:
+  legal: {title: Time limit, basis: [Land law], within: 2 working days, starts: [check], stops: [done]}
+open: {title: File, by: desk, needs: [owner], to: check}
+states:
+  check:
+    owner: desk
+    duty: Check
+    within: 4 working hours
+    moves: {send: {title: Send, to: measure}}
+  measure:
+    at: survey
+    owner: desk
+    duty: Measure
+    within: 8 working hours
+    moves: {measured: {title: Measured, to: done}}
+  done: {title: Done, outcome: done}
+`
+
+const surveyFile = `language: 1
+district: survey
+title: Surveyors
+province: coast
+calendar: vietnam
+units:
+  field: {title: Field, head: thu, officers: {thu: [head], hai: [officer]}}
+roles: {officer: field}
+`
+
+// newSurveyedWard returns a ward whose survey office is another district.
+func newSurveyedWard(t *testing.T, permit string) *fixture {
+	p := newFixtureOf(t, func(string) ([]byte, error) { return []byte(permit), nil })
+	p.load(surveyFile)
+	p.load(strings.Replace(wardFile, "roles: {desk:", "province: coast\nroles: {survey: [\"survey:field\"], desk:", 1))
+	return p
+}
+
+// A case goes to an office of another district at 9:00 on Monday 16 November. The office has one day, and the result is
+// due on Wednesday, in week 47. A week later the office has had five days, so it is four over.
+func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
+	p := newSurveyedWard(t, surveyedPermit)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "send")
+	p.check(p.RunOnce(t.Context()))
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.check(p.RunOnce(t.Context()))
+
+	const (
+		week = "/city?period=2026-W47"
+		row  = "Survey office outside"
+	)
+	page := p.getInEnglish("chi", week)
+	p.expectLines(page, row+" 1 1 32 h", "Overdue, of those pending 1 of 1 at the end of the period")
+	p.expect(page, http.StatusOK, "call or write to that office")
+	p.followFigures("chi", week, 5)
+	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
+	p.expect(p.getInEnglish("chi", "/cases?pending_after=2026-W47&was_overdue"), http.StatusOK,
+		"Whose time it was: Field (Surveyors) 100%")
+
+	// The row and its list stay once the case has ended.
+	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+	p.expectLines(p.getInEnglish("chi", week), row+" 0 0 32 h")
+	p.followFigures("chi", week, 3)
+}
+
+// Chi's excess is six days and an hour. She excuses Wednesday and Thursday.
+func TestTheUnitsAddUpToTheChartAfterARuling(t *testing.T) {
+	p, overdue := newWardAtMeeting(t)
+	_, err := p.in("xa-a").Do(t.Context(), overdue, engine.Command{
+		Event: engine.Rule, Actor: "chi",
+		Input: map[string]any{"from": "2026-11-18T00:00", "to": "2026-11-20T00:00", engine.KeyReason: "Storm"},
+	})
+	p.check(err)
+
+	page := p.getInEnglish("chi", "/city")
+	p.expectLines(page,
+		"Excess 49 h",
+		"Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 33 h",
+		"Excused 16 h",
+	)
+	p.expectNone(page, "follow_up")
+}
+
+func TestAWardIsNotBlamedForTheReturnsOfAnOfficeElsewhere(t *testing.T) {
+	const back = "back: {title: Back, needs: [reason], sends_back: true, to: check}"
+	permit := strings.Replace(surveyedPermit, "{measured:", "{"+back+", measured:", 1)
+	p := newSurveyedWard(t, permit)
+	number := p.fileCase("Trần Thị Nở")
+	for i, request := range []string{".1", ".2", ".3"} {
+		p.move(number, "an", "send")
+		p.check(p.RunOnce(t.Context()))
+		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, i+1)))
+		_, err := p.in("survey").Do(t.Context(), number+request, engine.Command{
+			Event: "back", Actor: "hai", Input: map[string]any{engine.KeyReason: "Unclear"},
+		})
+		p.check(err)
+		p.check(p.RunOnce(t.Context()))
+	}
+
+	p.expect(p.getInEnglish("chi", "/cases/"+number), http.StatusOK, "Survey office returned the case to")
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "/cases?passed_in=") // the total has it, whoever is named
+	page := p.getInEnglish("chi", "/city?district=xa-a")
+	p.expect(page, http.StatusOK, "received_in=")
+	p.expectNone(page, "passed_in=")
+}
+
+func TestAnOverdueCaseNamesTheOfficesThatHaveNotAnswered(t *testing.T) {
+	// No district is bound to the tax office, so the desk will record its answer.
+	const opens = "opens: {levy: {at: tax, within: 30 days}, opinion: {at: survey, within: 30 days}}"
+	permit := strings.NewReplacer(
+		"at: survey", "waits_for: child\n    "+opens,
+		"title: Measured,", "title: Measured, after: all children,",
+		"survey: Survey office", "survey: Survey office, tax: Tax office",
+	).Replace(surveyedPermit)
+	p := newSurveyedWard(t, permit)
+	number := p.fileCase("Trần Thị Nở")
+	p.move(number, "an", "send")
+	p.check(p.RunOnce(t.Context()))
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.check(p.RunOnce(t.Context()))
+
+	page := p.getInEnglish("chi", "/city")
+	p.expect(page, http.StatusOK, "Waiting for Tax office; Field (Surveyors)")
+	p.expectLines(page, "Waiting for an applicant, a date or a request 1 1") // it counts once, and for no officer
+
+	_, err := p.in("survey").Do(t.Context(), number+".2", engine.Command{
+		Event: "agree", Actor: "thu", Input: map[string]any{"opinion": engine.OnPaper},
+	})
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Waiting for Tax office")
+	p.expect(p.getInEnglish("chi", "/city?message"), http.StatusOK, "now with Tax office")
+}

@@ -1,0 +1,107 @@
+package pagetest
+
+import (
+	"net/http"
+	"regexp"
+	"testing"
+
+	"github.com/motcua/motcua/engine"
+)
+
+// newComparedTown has three wards of 30 cases, of which 0, 6 and 24 are late, and one of 3 punctual cases.
+func newComparedTown(t *testing.T) *fixture {
+	p := newTown(t, nil)
+	var unsigned []func()
+	for _, ward := range []struct {
+		id          string
+		cases, late int
+	}{{"xa-b", 30, 0}, {"xa-c", 30, 6}, {"xa-d", 30, 24}, {"xa-e", 3, 0}} {
+		for range ward.cases - ward.late {
+			p.workIn(ward.id, "submit", "sign")
+		}
+		for range ward.late {
+			number := p.workIn(ward.id, "submit")
+			unsigned = append(unsigned, func() {
+				_, err := p.in(ward.id).Do(t.Context(), number, engine.Command{Event: "sign", Actor: "chi"})
+				p.check(err)
+			})
+		}
+	}
+
+	// The cases date from Friday 20 November, and the 24th is a holiday. So the signature was due on the 23rd and the
+	// result on the 30th. At 9:00 on 1 December, the signature is 33 working hours late.
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 15)))
+	for _, sign := range unsigned {
+		sign()
+	}
+	p.check(p.RunOnce(t.Context()))
+	return p
+}
+
+// The late cases missed their date in November, and count there, although they were settled in December.
+func TestAWardsRowInTheProvinceEqualsItsOwnPage(t *testing.T) {
+	p := newComparedTown(t)
+	const province, ward = "/city?period=2026-11", "/city?district=xa-d&period=2026-11"
+	const figures = "30 20.0% 6 of 30 20.0% 6 of 30 0 0"
+
+	page := p.getInEnglish("dung", province)
+	p.expectLines(page,
+		"67.7% of cases were on time. Nothing is overdue today.",
+		"Total 93 67.7% 63 of 93 67.7% 63 of 93 0 0 0",
+		"Ward xa-b 30 100.0% 30 of 30 100.0% 30 of 30 0 0 0 All 30 on time",
+		"Ward xa-c 30 80.0% 24 of 30 80.0% 24 of 30 0 0 0",
+		"Ward xa-d "+figures+" 0",
+		"Ward xa-e 3 100.0% 3 of 3 100.0% 3 of 3 0 0 0",
+	)
+	p.expect(page, http.StatusOK, "Bottleneck: <b>Sign</b>", "990 h of excess", ward) // 30 cases, each 33 hours over
+	p.expectLines(p.getInEnglish("dung", ward), "Total "+figures+" 0 792 h")          // it holds none, and 24 were over
+
+	p.expect(page, http.StatusOK, `The largest part is in <a href="`+ward+`"><b>Ward xa-d</b>`, ">792 h</a>")
+	p.expectNone(p.getInEnglish("dung", ward), "The largest part")
+
+	for _, address := range []string{"/city", province, ward} {
+		p.followFigures("dung", address, 10)
+	}
+}
+
+// wardOfRow matches the wards that have cases.
+var wardOfRow = regexp.MustCompile(`>Ward xa-([b-e])</a>`)
+
+func TestTheTableOfWardsIsSorted(t *testing.T) {
+	p := newComparedTown(t)
+	for column, want := range map[string]string{
+		"": "dcbe", "-name": "edcb", "on_time": "dcbe", "-on_time": "ebcd", "-received": "edcb", "praised": "bcde",
+	} {
+		page := p.getInEnglish("dung", "/city?sort="+column)
+		got := ""
+		for _, row := range wardOfRow.FindAllStringSubmatch(page.text, -1) {
+			got += row[1]
+		}
+		if got != want {
+			t.Errorf("by %q the wards are %s, want %s", column, got, want)
+		}
+	}
+	p.expect(p.get("dung", "/city?period=2026-11&sort=on_time"), http.StatusOK, "/city?period=2026-11&sort=-on_time#")
+}
+
+func TestAWardWithoutARateIsSortedLast(t *testing.T) {
+	p := newTown(t, map[string]int{"xa-b": 1})
+	p.workIn("xa-c", "submit", "sign")
+	for _, column := range []string{"on_time", "-on_time"} {
+		page := p.getInEnglish("dung", "/city?sort="+column)
+		if first := wardOfRow.FindString(page.text); first != ">Ward xa-c</a>" {
+			t.Errorf("by %q the first row has %s", column, first)
+		}
+	}
+}
+
+func TestLinksKeepThePeriod(t *testing.T) {
+	p, _ := newWardAtMeeting(t)
+	const scope = "?district=xa-a&period=2026-11"
+	p.expect(p.get("chi", "/city"+scope), http.StatusOK,
+		"/officers/chi"+scope, "/procedures/permit"+scope, "/city/excel"+scope, "received_in=2026-11")
+	p.expect(p.get("chi", "/officers/chi"+scope), http.StatusOK, "/city"+scope, "/procedures/permit"+scope)
+	for _, address := range []string{"/procedures/permit" + scope, "/cases?received_in=2026-11"} {
+		p.expect(p.get("chi", address), http.StatusOK, `href="/city?period=2026-11"`)
+	}
+}

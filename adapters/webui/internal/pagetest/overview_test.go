@@ -1,0 +1,289 @@
+package pagetest
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/motcua/motcua/adapters/internal/browsertest"
+	"github.com/motcua/motcua/engine"
+)
+
+var (
+	markup     = regexp.MustCompile(`<[^>]*>`)
+	listedCase = regexp.MustCompile(`<p class="row-time">`)
+	nextPage   = regexp.MustCompile(`href="([^"]+)" rel="next"`)
+)
+
+// newBusyWard has, on 4 December, a late and a timely result of November, two timely ones of
+// December, an overdue case and one that goes round.
+func newBusyWard(t *testing.T) (p *fixture, overdue string) {
+	p = newFixture(t)
+	settle := func(signAfterDays int) {
+		number := p.fileCase("Lê Văn Tám")
+		p.move(number, "an", "submit")
+		now, err := p.Now(t.Context())
+		p.check(err)
+		p.check(p.Advance(t.Context(), now.AddDate(0, 0, signAfterDays)))
+		p.move(number, "chi", "sign")
+	}
+	settle(0)
+	overdue = p.fileCase("Trần Thị Nở")
+	p.move(overdue, "an", "submit") // which starts its timer
+	settle(10)
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 18)))
+	settle(0)
+	settle(0)
+	round := p.fileCase("Vũ Nam")
+	for range 4 {
+		p.move(round, "an", "submit")
+		p.move(round, "chi", "send_back")
+	}
+	p.check(p.RunOnce(t.Context()))
+	return p, overdue
+}
+
+func TestAWardsOverviewAnswers(t *testing.T) {
+	empty := newFixture(t).get("an", "/city")
+	if !strings.Contains(empty.text, "Chưa có hồ sơ nào để báo cáo") || strings.Contains(empty.text, "<table") {
+		t.Errorf("without cases:\n%s", empty.text)
+	}
+	p, overdue := newBusyWard(t)
+	p.expect(p.get("chi", "/city"), 200, "đúng hạn đạt 60,0%", "Hôm nay 1 hồ sơ quá hạn", "Trần Thị Nở", "/cases/"+overdue+"?do=")
+	p.expect(p.get("an", "/city"), 200, "1 hồ sơ đang lòng vòng", "Luân chuyển hồ sơ (1)")
+	p.expectNone(p.get("an", "/city?period=2026-11"), "Luân chuyển hồ sơ (") // the loop began in December
+	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "đúng hạn đạt 60,0%", "3 trên 5")
+	p.expectNone(p.get("an", "/city"), "không vượt giờ") // two steps earn no praise
+	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026", "/city?period=2026-W47..2026-W49"} {
+		p.followFigures("an", address, 10)
+	}
+	if strings.Contains(p.get("binh", "/city").text, engine.Remind) {
+		t.Error("somebody who leads nobody is offered to remind")
+	}
+	for _, address := range []string{"/city?period=11/2026", "/city/excel?period=2026-13", "/cases?on_time_in=2026-Q5"} {
+		if page := p.get("an", address); page.Code/100 != 4 || !strings.Contains(page.text, "Không đọc được kỳ") {
+			t.Errorf("GET %s = %d, want a 4xx page saying that the period cannot be read", address, page.Code)
+		}
+	}
+}
+
+func TestTheOverviewOpensInExcel(t *testing.T) {
+	p, _ := newBusyWard(t)
+	p.load(strings.Replace(wardFile, "title: Lãnh đạo |", "title: =Lãnh <đạo> & |", 1))
+	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-11").Body)
+	p.check(err)
+	defer book.Close()
+	// One signature came 41 working hours late, and another has been due for 89.
+	for name, want := range map[string][]string{
+		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0"},
+		"Đơn vị và cán bộ": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "1", "130.00"},
+	} {
+		rows, err := book.GetRows(name)
+		if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return slices.Equal(row, want) }) {
+			t.Errorf("%s lacks %q: %q, %v", name, want, rows, err)
+		}
+	}
+
+	// The quarter has not ended, so its workbook has the new title first.
+	quarter, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-Q4").Body)
+	p.check(err)
+	defer quarter.Close()
+	title, err := quarter.GetCellValue("Đơn vị và cán bộ", "A2")
+	p.check(err)
+	if formula, err := quarter.GetCellFormula("Đơn vị và cán bộ", "A2"); title != "=Lãnh <đạo> & (trước là Lãnh đạo)" || formula != "" || err != nil {
+		t.Errorf("the name %q became the formula %q: %v", title, formula, err)
+	}
+}
+
+func TestThePageTheMessageAndTheWorkbookAgree(t *testing.T) {
+	p, overdue := newBusyWard(t)
+	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "đúng hạn đạt 100,0%", "Hôm nay 1 hồ sơ quá hạn",
+		"\n1 hồ sơ quá hạn", overdue+" (")
+
+	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-12").Body)
+	p.check(err)
+	defer book.Close()
+	for name, want := range map[string][]string{
+		"Tổng hợp":        {"Tổng cộng|3|2|0|2|2|1|1"},
+		"Báo cáo định kỳ": {"Tổng cộng||1|3|2|2|0|0|2|1|0", "|Cấp giấy phép|1|3|2|2|0|0|2|1|0"},
+		"Hồ sơ": { // five working days from Monday 16 November, and from Friday 4 December
+			overdue + "||Cấp giấy phép|Lãnh đạo|Ký|16/11/2026|23/11/2026|||1||||||1|1",
+			"xa-a-261204-0001||Cấp giấy phép||Đã cấp|04/12/2026|11/12/2026|04/12/2026|||1|1|1",
+		},
+	} {
+		rows, err := book.GetRows(name)
+		for _, line := range want {
+			if err != nil || !slices.ContainsFunc(rows, func(row []string) bool { return strings.TrimRight(strings.Join(row, "|"), "|") == line }) {
+				t.Errorf("%s lacks %q: %q, %v", name, line, rows, err)
+			}
+		}
+	}
+}
+
+// newTown has seven more wards, which dung audits. Each has as many overdue cases as overdue says.
+func newTown(t *testing.T, overdue map[string]int) *fixture {
+	p := newFixture(t)
+	p.load(strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n",
+		"roles: {desk", "roles: {auditor: [thanh-tra], desk").Replace(wardFile))
+	for _, name := range townWards {
+		p.load(strings.NewReplacer(
+			"xa-a", name,
+			"Xã A | Ward A", "Xã "+name+" | Ward "+name,
+			"roles: {desk", `roles: {auditor: ["xa-a:thanh-tra"], desk`,
+		).Replace(wardFile))
+		for range overdue[name] {
+			p.workIn(name)
+		}
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.check(p.RunOnce(t.Context()))
+	return p
+}
+
+var townWards = []string{"xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-g", "xa-h"}
+
+// workIn opens a case in a district and makes moves in it. It returns the number of the case.
+func (act *fixture) workIn(district string, events ...string) string {
+	act.t.Helper()
+	opened, err := act.in(district).OpenCase(act.t.Context(), engine.Opening{
+		Procedure: "permit", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": "Lê Văn Tám"}},
+	})
+	act.check(err)
+	for _, event := range events {
+		actor := map[string]string{"submit": "an", "sign": "chi"}[event]
+		_, err = act.in(district).Do(act.t.Context(), opened.Number, engine.Command{Event: event, Actor: actor})
+		act.check(err)
+	}
+	return opened.Number
+}
+
+// The figures of many wards follow their lists, although not every ward is counted at every request.
+func TestCityOfManyDistricts(t *testing.T) {
+	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
+	page := p.get("dung", "/city")
+	p.expect(page, 200, "8 địa phương", ">Xã xa-h</a>") // two have had no case
+	p.expect(page, 200, "Biểu dương: có từ 20 hồ sơ", "mới tính đến hết ngày hôm trước")
+	p.expect(p.get("dung", "/city?district=xa-e"), 200, "3 hồ sơ chậm bước")
+	p.expect(p.audit("dung", "/audit?district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
+	p.expect(p.get("dung", "/cases?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
+	p.expect(p.get("an", "/cases?q=van+tam"), 200, "Không tìm thấy")
+	for _, address := range []string{"/cases?q=van+tam&", "/audit?", "/city?", "/city/excel?", "/cases?on_time_in=2026&", "/cases?open&"} {
+		p.expect(p.get("an", address+"district=xa-c"), http.StatusForbidden)
+	}
+
+	for _, day := range []int{4, 21} { // in November, then in December
+		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, day).Add(time.Hour)))
+		for _, name := range townWards {
+			p.workIn(name, "submit", "sign")
+		}
+		p.check(p.RunOnce(t.Context()))
+		p.expect(p.get("dung", "/city?period="+monday.AddDate(0, 0, day).Format("2006-01")), 200, ">7 trên 7<")
+	}
+	p.expect(p.get("dung", "/city?period=2026-11"), 200, ">7 trên 7<")
+
+	// This case is overdue, and its time was lost in one unit.
+	p.workIn("xa-b", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 35)))
+	p.check(p.RunOnce(t.Context()))
+	p.followFigures("dung", "/city?period=2026", 10)
+}
+
+func TestAFigureOpensAllItsCases(t *testing.T) {
+	p := newFixture(t)
+	for range 120 {
+		p.fileCase("Lê Văn Tám")
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.expect(p.get("chi", "/city"), 200, "120 hồ sơ chậm bước", ">120</a>")
+	p.followFigures("chi", "/city", 1)
+}
+
+func TestTheOverviewInABrowser(t *testing.T) {
+	ward, _ := newBusyWard(t)
+	town := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2})
+	town.workIn("xa-d", "submit", "sign")
+	serve := func(p *fixture, officer string) string {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, officer)))
+		}))
+		t.Cleanup(server.Close)
+		return server.URL + "/city"
+	}
+	b := browsertest.Start(t)
+	b.Scripts(false)
+	address := serve(ward, "an")
+	for _, lang := range []string{"vi", "en"} {
+		b.Open(address + "?lang=" + lang)
+		b.Inspect("overview-" + lang)
+	}
+	b.TabTo("Reports")
+	b.Press("Enter")
+	b.TabTo("Message for the group")
+	b.Press("Enter")
+	b.Expect("Contains no applicant names")
+	b.Inspect("overview-message")
+	city := serve(town, "dung")
+	b.Open(city + "?lang=en")
+	b.Inspect("overview-city")
+	b.Submit("Ward xa-c")
+	b.Expect("2 step late")
+
+	compared := serve(newComparedTown(t), "dung")
+	for _, lang := range []string{"vi", "en"} {
+		b.Open(compared + "?period=2026-11&lang=" + lang)
+		b.Inspect("overview-praise-" + lang)
+	}
+	b.Submit("On time")
+	b.Submit("Ward xa-d")
+	b.Expect("6 of 30", "Bottleneck: Sign")
+	b.Inspect("overview-units")
+}
+
+func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Mai Thị Hoa")
+	p.move(number, "an", "submit")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước")
+	p.expect(p.get("chi", "/city?message"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n", number, "23/11")
+	p.expectNone(p.get("chi", "/cases?result_overdue"), number)
+}
+
+// The signature was due on Tuesday the 17th, and the result is due on Monday the 23rd.
+func TestTheMessageCountsAResultThatIsDueBehindALateStep(t *testing.T) {
+	p := newFixture(t)
+	p.move(p.fileCase("Mai Thị Hoa"), "an", "submit")
+
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 step late, 1 due Monday.")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 step late, 1 to finish today.")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
+	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 case overdue.")
+}
+
+// A case that is voided in time is in no figure, but keeps the finding that it went round.
+func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
+	p := newFixture(t)
+	number := p.fileCase("Vũ Nam")
+	for range 4 {
+		p.move(number, "an", "submit")
+		p.move(number, "chi", "send_back")
+	}
+	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.KeyReason: "Nhầm thủ tục"}}
+	_, err := p.in("xa-a").Do(t.Context(), number, void)
+	p.check(err)
+	p.check(p.RunOnce(t.Context()))
+
+	page := p.getInEnglish("chi", "/city")
+	p.expectLines(page, "Received 0")
+	p.expect(page, http.StatusOK, "unanswered finding")
+	p.followFigures("chi", "/city", 2)
+}

@@ -1,0 +1,43 @@
+package pagetest
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/adapters/webui"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store/storetest"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+func TestAMigrationNamesTheDistrictsThatItLeavesOut(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.load(strings.NewReplacer("xa-a", "xa-c", "Ward A", "Ward C", "roles: {", `roles: {administrator: ["xa-a:van-phong"], `).Replace(wardFile))
+	second := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
+	_, err := admin.For(act.Operator()).Adopt(t.Context(), admin.Adoption{Files: []source.File{second}})
+	act.check(err)
+
+	faulty := storetest.NewFaulty(act.store)
+	eng, err := engine.Open(t.Context(), engine.Config{
+		Store:     faulty,
+		Calendars: procedures.Calendar,
+		Builtins:  engine.AllBuiltins(),
+	})
+	act.check(err)
+	people, err := signin.New(eng, signin.Config{})
+	act.check(err)
+	act.Handler, err = webui.New(eng, webui.Config{Access: people, Caller: func(context.Context) (view.Identity, bool) {
+		return view.Identity{District: "xa-a", Officer: "khoa"}, true
+	}})
+	act.check(err)
+
+	faulty.Inject(storetest.Fault{District: "xa-c"})
+	page := act.get("khoa", "/procedures/permit/migrate?from=1&to=2")
+	act.expect(page, http.StatusOK, "không đọc được dữ liệu của")
+}
