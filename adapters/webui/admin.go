@@ -223,7 +223,7 @@ func (a *administration) showAdmin() error {
 			return err
 		}
 	}
-	return a.render(http.StatusOK, "admin.html", page)
+	return a.render(http.StatusOK, "adminui/admin.html", page)
 }
 
 // maxAlertRows is how many alerts of one kind the overview shows for other districts.

@@ -104,7 +104,7 @@ func (a *administration) change() error {
 		TakesFile:   c.upload != nil,
 	}
 	if c.posted == nil {
-		return a.render(http.StatusOK, "admin_change.html", page)
+		return a.render(http.StatusOK, "adminui/change.html", page)
 	}
 	return c.answerPost(page)
 }
@@ -116,7 +116,7 @@ func (c *change) answerPost(page *changePage) error {
 	if isRefusal(err) || errors.Is(err, engine.ErrDenied) {
 		status, notice := c.refusal(err)
 		page.Notice = notice
-		return c.render(status, "admin_change.html", page)
+		return c.render(status, "adminui/change.html", page)
 	}
 	if err != nil {
 		return err
@@ -125,7 +125,7 @@ func (c *change) answerPost(page *changePage) error {
 	if isDone {
 		return c.finish(page)
 	}
-	return c.render(http.StatusOK, "admin_change.html", page)
+	return c.render(http.StatusOK, "adminui/change.html", page)
 }
 
 // submit loads the edited file if it passes the checks, the user has confirmed its preview, and the form is neither
@@ -214,7 +214,7 @@ func (c *change) finish(page *changePage) error {
 	switch {
 	case page.Result.TouchesCases() || slices.ContainsFunc(c.effect.Districts, isOther):
 		page.Notice = c.recordedNotice(c.on)
-		return c.render(http.StatusOK, "admin_changed.html", page)
+		return c.render(http.StatusOK, "adminui/changed.html", page)
 	case c.on != 0:
 		return c.redirect(c.url("/admin", "planned", c.on.String()))
 	}

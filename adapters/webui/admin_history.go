@@ -104,7 +104,7 @@ func (a *administration) showHistory() error {
 		return err
 	}
 
-	return a.render(http.StatusOK, "admin_history.html", historyPage{
+	return a.render(http.StatusOK, "adminui/history.html", historyPage{
 		layout:  a.newLayout(a.say("History of changes"), ""),
 		Ward:    a.district.Title,
 		History: rows,

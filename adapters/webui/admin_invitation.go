@@ -44,7 +44,7 @@ func (a *administration) invite() error {
 	if a.r.Method == http.MethodPost {
 		return a.printInvitations(officer)
 	}
-	return a.render(http.StatusOK, "admin_invitation.html", invitationPage{
+	return a.render(http.StatusOK, "adminui/invitation.html", invitationPage{
 		adminLayout: a.newAdminLayout(a.say("Reset a password")),
 		Name:        a.district.OfficerName(officer),
 		Action:      a.r.URL.RequestURI(),
@@ -80,7 +80,7 @@ func (a *administration) inviteAll() error {
 	if a.r.Method == http.MethodPost && waiting != nil {
 		return a.printInvitations(waiting...)
 	}
-	return a.render(http.StatusOK, "admin_invitation.html", page)
+	return a.render(http.StatusOK, "adminui/invitation.html", page)
 }
 
 // hasPassword reports whether an officer has set a password.
@@ -108,7 +108,7 @@ func (a *administration) printInvitations(officers ...string) error {
 func (a *administration) printSlips(slips []invitationSlip) error {
 	a.w.Header().Set("Cache-Control", "no-store") // whoever has a slip can set the password
 	page := invitationPage{adminLayout: a.newAdminLayout(a.say("Invitation")), Slips: slips}
-	return a.render(http.StatusOK, "admin_invitation.html", page)
+	return a.render(http.StatusOK, "adminui/invitation.html", page)
 }
 
 // issueSlips invites officers of a district, which cancels their earlier invitations.

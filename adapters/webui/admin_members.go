@@ -66,7 +66,7 @@ func (a *administration) renderMembers(status int, notice *banner, result *effec
 		Result:       result,
 	}
 	page.Notice = notice
-	return a.render(status, "admin_members.html", page)
+	return a.render(status, "adminui/members.html", page)
 }
 
 // surveyMembers looks at those districts of the province that the user administers.

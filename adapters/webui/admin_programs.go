@@ -43,7 +43,7 @@ func (a *administration) showPrograms(page *programsPage, err error) error {
 	}
 
 	a.w.Header().Set("Cache-Control", "no-store")
-	return a.render(status, "admin_programs.html", page)
+	return a.render(status, "adminui/programs.html", page)
 }
 
 // tokens lists the tokens. A POST first revokes one, or makes one for a service.

@@ -38,7 +38,7 @@ func (a *administration) closeDistricts() error {
 	}
 	status := http.StatusOK
 	if c.posted == nil {
-		return a.render(status, "admin_change.html", page)
+		return a.render(status, "adminui/change.html", page)
 	}
 
 	page.Preview, err = c.submitClosure(closure)
@@ -50,7 +50,7 @@ func (a *administration) closeDistricts() error {
 	case page.Preview == nil:
 		return c.finish(page)
 	}
-	return a.render(status, "admin_change.html", page)
+	return a.render(status, "adminui/change.html", page)
 }
 
 // submitClosure records a closure whose preview the user has confirmed. Otherwise it returns that preview.

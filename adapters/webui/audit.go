@@ -105,7 +105,7 @@ func (req *request) showAudit() error {
 		offersAll := len(page.Districts) > 1 && req.can(auth.OpAuditExport, "")
 		page.Exports = req.exportLinks(district, offersAll)
 	}
-	return req.render(http.StatusOK, "audit.html", page)
+	return req.render(http.StatusOK, "auditui/audit.html", page)
 }
 
 // addAuditedDistricts adds the districts that the user may audit, and the details of the selected one.

@@ -80,7 +80,7 @@ func (req *request) showSample() error {
 	page.Count = req.say("%d {case|cases}", len(page.Rows))
 	page.Heading = req.say("%s; only cases opened from %s to %s",
 		found.Sample.Message().In(req.lang), firstDay, lastDay)
-	return req.render(http.StatusOK, "case_list.html", page)
+	return req.render(http.StatusOK, "caselist/list.html", page)
 }
 
 // maxSample is the largest sample that a page shows.

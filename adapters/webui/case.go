@@ -160,7 +160,7 @@ func (req *request) renderCase(status int, c *view.CaseDetail, notice *banner, o
 	if err := req.offerHolder(page.ClockBar, c); err != nil {
 		return err
 	}
-	return req.render(status, "case.html", page)
+	return req.render(status, "casework/case.html", page)
 }
 
 // isOwnWork reports whether the user holds a case, stands in for its holder, or may take it up while no officer has it.

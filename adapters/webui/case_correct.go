@@ -206,7 +206,7 @@ func (req *request) renderCorrect(status int, c *view.CaseDetail, notice *banner
 	if len(page.Kinds) == 1 { // there is nothing to choose, so save the user a click
 		page.Kinds[0].IsOpen = true
 	}
-	return req.render(status, "case_correct.html", page)
+	return req.render(status, "casework/case_correct.html", page)
 }
 
 // newCorrectionForm returns the form for a kind of mistake. If that kind replaces a field and the case has none to

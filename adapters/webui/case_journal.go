@@ -43,7 +43,7 @@ func (req *request) renderJournal(p casePage, c *view.CaseDetail) error {
 	p.Journal = req.newJournal(c)
 	p.Journal.ControlSheetURL = p.CaseURL + "/" + string(view.SlipControl)
 	p.Journal.CanAudit = req.can(auth.OpAudit, c.District)
-	return req.render(http.StatusOK, "case_journal.html", p)
+	return req.render(http.StatusOK, "casework/case_journal.html", p)
 }
 
 func (req *request) newJournal(c *view.CaseDetail) *caseJournal {

@@ -67,7 +67,7 @@ func (req *request) showCaseList() error {
 	if err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "case_list.html", page)
+	return req.render(http.StatusOK, "caselist/list.html", page)
 }
 
 // prepareList returns the client and the query that read a page of a list.
@@ -183,7 +183,7 @@ func (req *request) refuseList(values url.Values, badName string, cause error) e
 		Filters: req.newListFilters(values, badName),
 	}
 	page.SearchText = values.Get("q")
-	return req.render(http.StatusBadRequest, "case_list.html", page)
+	return req.render(http.StatusBadRequest, "caselist/list.html", page)
 }
 
 // newCaseListPage returns a page of a list, without its count.

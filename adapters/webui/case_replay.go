@@ -58,7 +58,7 @@ func (req *request) showReplay(present *view.CaseDetail, query url.Values) error
 	whole.Timeline.ViewedAt = past.AsOf.At
 	whole.Timeline.Heading = req.say("The whole case, including what happened later")
 	page.Picture = req.newPicture(&whole)
-	return req.render(http.StatusOK, "case.html", page)
+	return req.render(http.StatusOK, "casework/case.html", page)
 }
 
 func (req *request) newReplayNote(present, past *view.CaseDetail) *replayNote {

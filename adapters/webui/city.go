@@ -66,7 +66,7 @@ func (req *request) showCity() error {
 
 	builder := cityBuilder{request: req, doc: &doc}
 	if len(doc.Districts) != 1 {
-		return req.render(http.StatusOK, "city.html", builder.provincePage())
+		return req.render(http.StatusOK, "overview/overview.html", builder.provincePage())
 	}
 
 	builder.district, err = req.client.InDistrict(doc.Districts[0].District).District(req.ctx())
@@ -80,7 +80,7 @@ func (req *request) showCity() error {
 	if params.Has("message") {
 		page.Message = render.OverviewMessage(doc, req.lang)
 	}
-	return req.render(http.StatusOK, "city.html", page)
+	return req.render(http.StatusOK, "overview/overview.html", page)
 }
 
 // downloadCity sends the overview as an Excel workbook.

@@ -73,7 +73,7 @@ func (r rate) share() float64 {
 	return float64(r.Cases.N) / float64(r.whole)
 }
 
-// trend has a small bar for the late cases of each week. Its paths are for the drawing in city_table.html.
+// trend has a small bar for the late cases of each week. Its paths are for the drawing in overview/table.html.
 type trend struct {
 	Weeks, Late string // the paths of the baseline and of the bars
 	Label       string // the numbers, for those who cannot see the bars
@@ -90,7 +90,7 @@ type partyColumn struct {
 	isOfUnits, isOfDistricts bool
 }
 
-// partyColumns are the sortable columns after the name, in the order of the cells in city_table.html.
+// partyColumns are the sortable columns after the name, in the order of the cells in overview/table.html.
 var partyColumns = []partyColumn{{
 	name: "received", title: "chart::Received", isDescending: true,
 	value: func(row *partyRow) float64 { return float64(row.Received.N) },

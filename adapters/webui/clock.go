@@ -29,7 +29,7 @@ func (req *request) showClock() error {
 func (req *request) renderClock(status int, notice *banner) error {
 	p := clockPage{req.newLayout(req.say("Confirm the date and time"), ""), req.r.PostForm.Get("now"), notice}
 	p.MayConfirmClock = false // this is the page
-	return req.render(status, "clock.html", p)
+	return req.render(status, "adminui/clock.html", p)
 }
 
 func (req *request) confirmClock() error {

@@ -83,7 +83,7 @@ func (req *request) showCounter() error {
 // renderCounter renders the counter with one page of the procedures that match.
 func (req *request) renderCounter(status int, page *counterPage) error {
 	page.Matches, page.Pages = web.PageOf(page.Matches, req.r.URL)
-	return req.render(status, "counter.html", page)
+	return req.render(status, "casework/counter.html", page)
 }
 
 // renderCounterRefusal shows a case at the counter again, with the form of the move that was refused. form may be nil.
@@ -95,7 +95,7 @@ func (req *request) renderCounterRefusal(status int, notice *banner, ref string,
 	if err := req.addCase(p, ref, form); err != nil {
 		return err
 	}
-	return req.render(status, "counter.html", p)
+	return req.render(status, "casework/counter.html", p)
 }
 
 // newCounterPage returns the counter with an empty main card.

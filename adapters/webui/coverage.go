@@ -81,7 +81,7 @@ func (req *request) showCoverage() error {
 			Districts: titlesOf(doc.Classes[class], doc.Titles),
 		})
 	}
-	return req.render(http.StatusOK, "coverage.html", page)
+	return req.render(http.StatusOK, "catalogue/coverage.html", page)
 }
 
 // hasCommonCatalogue reports whether some procedures are known to be the same in all wards. That is not known while a

@@ -75,7 +75,7 @@ func (req *request) showDemo() error {
 	isVacant := func(r demoRole) bool { return r.Officer == "" }
 	page.Tour = slices.DeleteFunc(page.Tour, isVacant)
 	page.Roles = slices.DeleteFunc(page.Roles, isVacant)
-	return req.render(http.StatusOK, "demo.html", page)
+	return req.render(http.StatusOK, "casework/demo.html", page)
 }
 
 // opening returns a button that opens the page next as the officer of r.

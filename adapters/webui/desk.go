@@ -171,7 +171,7 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 		}
 	}
 
-	return b.render(status, "desk.html", page)
+	return b.render(status, "casework/mywork.html", page)
 }
 
 // groupWork returns the cases of each list, the most urgent first.

@@ -159,7 +159,7 @@ func (req *request) confirmBulk(selection []selectedCase, event string) error {
 			page.Notice.Lines = append(page.Notice.Lines, shortNumber(s.number))
 		}
 	}
-	return req.render(http.StatusOK, "desk_bulk.html", page)
+	return req.render(http.StatusOK, "casework/mywork_bulk.html", page)
 }
 
 // ownTitleTags returns what a case's procedure calls each event of an offer whose button has several titles.

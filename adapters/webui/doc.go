@@ -15,7 +15,7 @@
 // request that fills a page model (a struct whose name ends in Page) and renders it.
 // Templates refer to the fields of these models by name, so the compiler does not check
 // them. All pages share one style sheet: a base that the sign-in uses too, followed by the files
-// of the folder style.
+// of static/style.
 //
 // The API of this package may change in any release.
 package webui

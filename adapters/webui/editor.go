@@ -281,7 +281,7 @@ func (req *request) renderEditor(file source.File, notice *banner, found ...sour
 	if req.withheld != nil {
 		status, page.Notice = req.rejection(req.withheld)
 	}
-	return req.render(status, "editor.html", page)
+	return req.render(status, "editor/editor.html", page)
 }
 
 // addFaults adds the errors and warnings of the linter to the page.

@@ -99,7 +99,7 @@ func (req *request) showAnnex() error {
 	default: // Stale is nil unless the user has confirmed an outdated preview
 		page.Notice = page.Stale
 	}
-	return req.render(status, "editor_annex.html", page)
+	return req.render(status, "editor/annex.html", page)
 }
 
 // offerAdoption leads to the adoption of what an import has published.

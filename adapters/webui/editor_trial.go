@@ -85,7 +85,7 @@ func (req *request) runTrial() error {
 	page.layout = req.newLayout(req.say("Trial run"), "/editor")
 	page.editorState = req.newEditorState(file)
 	page.Steps = run.steps // only those that were applied in this run
-	return req.render(http.StatusOK, "editor_trial.html", page)
+	return req.render(http.StatusOK, "editor/trial.html", page)
 }
 
 // advance replays the earlier steps of a form and returns the page. It applies a new step only if the replay was

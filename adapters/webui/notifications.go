@@ -38,14 +38,14 @@ func (req *request) chooseNotifications() error {
 		if req.r.URL.Query().Has("saved") { // set by the redirect below
 			page.Notice = &banner{Text: req.say("Saved.")}
 		}
-		return req.render(http.StatusOK, "notifications.html", page)
+		return req.render(http.StatusOK, "adminui/notifications.html", page)
 	}
 
 	_, err = notification.For(req.client).SetSettings(req.ctx(), chosen)
 	if errors.Is(err, engine.ErrInvalid) { // such as a mistyped telephone number, which the user can correct
 		status, notice := req.rejection(err)
 		page.Notice = notice
-		return req.render(status, "notifications.html", page)
+		return req.render(status, "adminui/notifications.html", page)
 	}
 	if err != nil {
 		return err

@@ -78,7 +78,7 @@ func (req *request) showOfficer() error {
 	if err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "officer.html", page)
+	return req.render(http.StatusOK, "overview/officer.html", page)
 }
 
 // officerBuilder turns a work log into the parts of its page.

@@ -72,7 +72,7 @@ func (req *request) showCatalogue() error {
 			page.Shipped = req.offerShipped(&doc)
 		}
 	}
-	return req.render(http.StatusOK, "catalogue.html", page)
+	return req.render(http.StatusOK, "catalogue/catalogue.html", page)
 }
 
 // addCatalogueRows adds one page of the procedures that match the search. It deletes from usual those that the user's
@@ -175,7 +175,7 @@ func (req *request) showProcedure() error {
 	if err := req.addUses(&page); err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "procedure.html", page)
+	return req.render(http.StatusOK, "catalogue/procedure.html", page)
 }
 
 // newProcedurePage describes a procedure, without the districts that run it.

@@ -81,7 +81,7 @@ func (req *request) adopt() error {
 	default: // Stale is nil unless rollOut has turned a confirmation down
 		page.Notice = page.Stale
 	}
-	return req.render(status, "procedure_adopt.html", page)
+	return req.render(status, "catalogue/adopt.html", page)
 }
 
 var errBatchIsGone = &errs.Error{

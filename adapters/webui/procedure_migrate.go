@@ -64,7 +64,7 @@ func (req *request) migrate() error {
 		return err
 	}
 	page.Missing = render.Text(page.Result.Missing, req.lang)
-	return req.render(status, "procedure_migrate.html", page)
+	return req.render(status, "catalogue/migrate.html", page)
 }
 
 // droppedSteps returns the steps of the version that the cases leave which the other version lacks.

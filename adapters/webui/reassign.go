@@ -55,7 +55,7 @@ func (req *request) reassign() error {
 		},
 	}
 	if to == "" {
-		return req.render(http.StatusOK, "reassign.html", page)
+		return req.render(http.StatusOK, "caselist/reassign.html", page)
 	}
 
 	isPreview := req.r.Method != http.MethodPost
@@ -64,7 +64,7 @@ func (req *request) reassign() error {
 	if errors.Is(err, engine.ErrInvalid) || web.IsClockUntrusted(err) {
 		status, notice := req.rejection(err)
 		page.Notice = notice
-		return req.render(status, "reassign.html", page)
+		return req.render(status, "caselist/reassign.html", page)
 	}
 	if err != nil {
 		return err
@@ -85,7 +85,7 @@ func (req *request) reassign() error {
 	if isPreview && len(page.Moved) > 0 {
 		page.ConfirmURL = buildURL("/reassign", url.Values{"from": {from}, "to": {to}})
 	}
-	return req.render(http.StatusOK, "reassign.html", page)
+	return req.render(http.StatusOK, "caselist/reassign.html", page)
 }
 
 // colleaguesOf returns the others who have a role in one of an officer's units and are not on leave, by name.

@@ -130,7 +130,7 @@ func (req *request) setUp() error {
 		status, form.page.Notice = form.refusal(refused)
 		form.page.Notice.Lines = append(form.page.Notice.Lines, form.page.Warnings...)
 	}
-	return req.render(status, "setup.html", form.page)
+	return req.render(status, "adminui/setup.html", form.page)
 }
 
 // newSetup begins a set-up with an empty district file.

@@ -32,7 +32,7 @@ func (s *setup) setUpProvince() error {
 		page.Divisions = append(page.Divisions, unit.Title.In(s.lang))
 	}
 	if s.posted == nil {
-		return s.render(http.StatusOK, "setup_province.html", page)
+		return s.render(http.StatusOK, "adminui/setup_province.html", page)
 	}
 
 	refused := s.check()
@@ -44,7 +44,7 @@ func (s *setup) setUpProvince() error {
 	}
 	status, notice := s.refusal(refused)
 	page.Notice = notice
-	return s.render(status, "setup_province.html", page)
+	return s.render(status, "adminui/setup_province.html", page)
 }
 
 // askProvinceAdministrator asks who the user is, makes them administrator and auditor, and returns their id.

@@ -19,17 +19,20 @@ import (
 )
 
 var (
-	//go:embed *.html
+	//go:embed templates
 	templateFiles embed.FS
-	//go:embed style/*.css
+	//go:embed static/style/*.css
 	styleFiles embed.FS
-	//go:embed console.js
+	//go:embed static/console.js
 	script string
-	//go:embed icon.svg
+	//go:embed static/icon.svg
 	icon []byte
 )
 
-var templates = web.NewTemplates(templateFiles, template.FuncMap{
+var templateFolder, _ = fs.Sub(templateFiles, "templates") // the name is valid
+
+// templates are one set, so a page can use the parts that another area defines.
+var templates = web.NewTemplates(templateFolder, template.FuncMap{
 	"effect":     newEffectRow,
 	"linkedHead": linkedHead,
 })
@@ -87,7 +90,7 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 }
 
 // styleSheet returns the complete style sheet: the shared base, the picture of a case, the process map, the slips,
-// and the files of the folder style in the order of their names.
+// and the files of static/style in the order of their names.
 func styleSheet() string {
 	var sheet strings.Builder
 	sheet.WriteString(web.Style)
@@ -95,7 +98,7 @@ func styleSheet() string {
 	sheet.WriteString(render.MapStyle)
 	sheet.WriteString(slip.Style)
 
-	names, _ := fs.Glob(styleFiles, "style/*.css") // the pattern is valid
+	names, _ := fs.Glob(styleFiles, "static/style/*.css") // the pattern is valid
 	for _, name := range names {
 		rules, _ := styleFiles.ReadFile(name) // an embedded file can be read
 		sheet.Write(rules)

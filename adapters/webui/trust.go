@@ -56,7 +56,7 @@ func (req *request) showTrust() error {
 		return errNoRoot
 	}
 	page := trustPage{layout: req.newPublicLayout(req.say("Install the certificate")), trust: req.newTrust()}
-	return req.render(http.StatusOK, "trust.html", page)
+	return req.render(http.StatusOK, "adminui/trust.html", page)
 }
 
 func (req *request) downloadRoot() error {

@@ -19,8 +19,9 @@ type Templates struct {
 	byLanguage func() map[i18n.Lang]func() *template.Template
 }
 
-// NewTemplates returns the templates in the HTML files of a folder, which may also call funcs. Those of a language are
-// parsed on first use, which halves the start-up time of a program that renders no page.
+// NewTemplates returns the templates in the HTML files of a folder, which may also call funcs. Each is named by its
+// path, and may lie in a direct subfolder. Those of a language are parsed on first use, which halves the start-up time
+// of a program that renders no page.
 func NewTemplates(files fs.FS, funcs template.FuncMap) Templates {
 	return Templates{sync.OnceValue(func() map[i18n.Lang]func() *template.Template {
 		all := map[i18n.Lang]func() *template.Template{}
@@ -37,7 +38,19 @@ func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.
 		"sayVI": func(msg i18n.Msg, args ...any) string { return msg.In(i18n.VI, args...) },
 		"lang":  func() i18n.Lang { return l },
 	}
-	all := template.Must(template.New("").Funcs(words).Funcs(funcs).ParseFS(files, "*.html"))
+	all := template.New("").Funcs(words).Funcs(funcs)
+
+	// ParseFS would drop the folders from the names, so that one file could replace another.
+	for _, pattern := range []string{"*.html", "*/*.html"} {
+		names, _ := fs.Glob(files, pattern) // the pattern is valid
+		for _, name := range names {
+			text, err := fs.ReadFile(files, name)
+			if err != nil {
+				panic(err)
+			}
+			template.Must(all.New(name).Parse(string(text)))
+		}
+	}
 
 	for _, t := range all.Templates() {
 		if t.Tree != nil { // the unnamed root template has no text
