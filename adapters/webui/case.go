@@ -382,7 +382,7 @@ func (req *request) addSequel(page *casePage, c *view.CaseDetail) {
 		button.Title = req.say("Print the notice for the applicant")
 		button.FormURL = page.CaseURL + "/" + string(view.SlipTransfer)
 	case isReplaceable(c) && req.canReceive() && !req.isElsewhere(c.District):
-		counter := reception{Follows: c.Number}
+		counter := openingPart{Follows: c.Number}
 		button.Title = req.say("Enter a replacement")
 		button.FormURL = counter.ProcedureURL(c.Procedure)
 	default:

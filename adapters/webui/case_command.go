@@ -152,7 +152,7 @@ func (req *request) renderRefusal(ref string, cause error) error {
 	case "/reception":
 		return req.renderCounterRefusal(status, notice, ref, form)
 	case "/":
-		return req.renderDesk(status, notice, form)
+		return req.renderMyWork(status, notice, form)
 	case "correct":
 		return req.renderCorrect(status, &detail, notice, req.r.PostForm)
 	}

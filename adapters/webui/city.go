@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// cityPage is the overview of one district or of several, from which a weekly meeting is run.
-type cityPage struct {
+// overviewPage is the overview of one district or of several, from which a weekly meeting is run.
+type overviewPage struct {
 	layout
 	Doc      *report.City
 	Dateline string
@@ -52,8 +52,8 @@ func (req *request) overview(district string, q report.OverviewQuery) (report.Ci
 	return doc, err
 }
 
-// showCity renders the overview of the district that the URL names, or else of all.
-func (req *request) showCity() error {
+// showOverview renders the overview of the district that the URL names, or else of all.
+func (req *request) showOverview() error {
 	params := req.r.URL.Query()
 	doc, err := req.overview(params.Get("district"), report.OverviewQuery{
 		Period:   view.Period(params.Get("period")),
@@ -64,7 +64,7 @@ func (req *request) showCity() error {
 		return err
 	}
 
-	builder := cityBuilder{request: req, doc: &doc}
+	builder := overviewBuilder{request: req, doc: &doc}
 	if len(doc.Districts) != 1 {
 		return req.render(http.StatusOK, "overview/overview.html", builder.provincePage())
 	}
@@ -83,8 +83,8 @@ func (req *request) showCity() error {
 	return req.render(http.StatusOK, "overview/overview.html", page)
 }
 
-// downloadCity sends the overview as an Excel workbook.
-func (req *request) downloadCity() error {
+// downloadOverview sends the overview as an Excel workbook.
+func (req *request) downloadOverview() error {
 	params := req.r.URL.Query()
 	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Rows: true}
 	doc, err := req.overview(params.Get("district"), query)
@@ -102,19 +102,19 @@ func (req *request) downloadCity() error {
 	return nil
 }
 
-// cityBuilder turns an overview into the parts of its page.
-type cityBuilder struct {
+// overviewBuilder turns an overview into the parts of its page.
+type overviewBuilder struct {
 	*request
 	doc      *report.City
 	district view.District // zero if the overview has several
 }
 
 // page returns what the overviews of one district and of several share. scope names the districts.
-func (b *cityBuilder) page(scope string) cityPage {
+func (b *overviewBuilder) page(scope string) overviewPage {
 	total := b.doc.Total()
 	first, last, _ := b.doc.Period.Dates() // Overview has checked it
 	zone := b.doc.Zone
-	page := cityPage{
+	page := overviewPage{
 		layout: b.newLayout(b.say("Overview"), "/city"),
 		Doc:    b.doc,
 		Dateline: b.say("%s · %s to %s · as of %s",
@@ -143,7 +143,7 @@ func (b *cityBuilder) page(scope string) cityPage {
 }
 
 // provincePage returns the overview of several districts, with a row for each that takes or has had cases.
-func (b *cityBuilder) provincePage() cityPage {
+func (b *overviewBuilder) provincePage() overviewPage {
 	var rows []partyRow
 	for i := range b.doc.Districts {
 		if district := &b.doc.Districts[i]; district.RunsProcedures || district.Cases+district.Children > 0 {
@@ -162,10 +162,10 @@ func (b *cityBuilder) provincePage() cityPage {
 }
 
 // districtPage returns the overview of one district, with a row for each unit.
-func (b *cityBuilder) districtPage() (cityPage, error) {
+func (b *overviewBuilder) districtPage() (overviewPage, error) {
 	overdue, err := b.overdueRows()
 	if err != nil {
-		return cityPage{}, err
+		return overviewPage{}, err
 	}
 
 	page := b.page(b.doc.Districts[0].Title)
@@ -194,7 +194,7 @@ func (b *cityBuilder) districtPage() (cityPage, error) {
 	return page, nil
 }
 
-func (b *cityBuilder) bottleneck() *bottleneckLine {
+func (b *overviewBuilder) bottleneck() *bottleneckLine {
 	if len(b.doc.Bottlenecks) == 0 {
 		return nil
 	}
@@ -221,7 +221,7 @@ func (b *cityBuilder) bottleneck() *bottleneckLine {
 }
 
 // countIn returns a number with the link to the cases that it counts in a district or, for "", in all.
-func (b *cityBuilder) countIn(district string, n int, query view.Query) figure {
+func (b *overviewBuilder) countIn(district string, n int, query view.Query) figure {
 	if n == 0 {
 		return figure{Text: "0"}
 	}
@@ -229,13 +229,13 @@ func (b *cityBuilder) countIn(district string, n int, query view.Query) figure {
 }
 
 // count is countIn for all that the overview covers.
-func (b *cityBuilder) count(n int, query view.Query) figure {
+func (b *overviewBuilder) count(n int, query view.Query) figure {
 	return b.countIn(b.district.District, n, query)
 }
 
 // excess returns working time with the link to the list of the cases in which it arose. That list is of the overview's
 // period unless the query names another.
-func (b *cityBuilder) excess(seconds int64, query view.Query) figure {
+func (b *overviewBuilder) excess(seconds int64, query view.Query) figure {
 	query.Report.ExcessIn = cmp.Or(query.Report.ExcessIn, b.doc.Period)
 	excess := b.count(int(seconds), query)
 	excess.Text = render.FormatExcess(seconds, b.lang)

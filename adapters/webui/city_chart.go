@@ -6,7 +6,7 @@ import (
 )
 
 // districtCharts returns the charts of one district.
-func (b *cityBuilder) districtCharts() []weekChart {
+func (b *overviewBuilder) districtCharts() []weekChart {
 	overdue := b.chart(b.say("Overdue, of those pending"), "danger", func(w report.WeekCount) figure {
 		return b.workloadAfter(w).Overdue
 	})
@@ -24,27 +24,27 @@ func (b *cityBuilder) districtCharts() []weekChart {
 }
 
 // provinceCharts returns the charts of several districts, whose weeks have neither workloads nor excess.
-func (b *cityBuilder) provinceCharts() []weekChart {
+func (b *overviewBuilder) provinceCharts() []weekChart {
 	onTime := b.chart(b.say("On time"), "", func(w report.WeekCount) figure {
 		return b.count(w.OnTime, view.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})
 	})
 	return []weekChart{b.receivedChart(), onTime, b.lateChart()}
 }
 
-func (b *cityBuilder) receivedChart() weekChart {
+func (b *overviewBuilder) receivedChart() weekChart {
 	return b.chart(b.say("chart::Received"), "", func(w report.WeekCount) figure {
 		return b.count(w.Received, view.Query{Report: view.ReportFilter{ReceivedIn: w.Week}})
 	})
 }
 
-func (b *cityBuilder) lateChart() weekChart {
+func (b *overviewBuilder) lateChart() weekChart {
 	return b.chart(b.say("Late"), "danger", func(w report.WeekCount) figure {
 		return b.count(w.Missed, view.Query{Report: view.ReportFilter{MissedIn: w.Week}})
 	})
 }
 
 // chart draws one amount of every week, below that of the period.
-func (b *cityBuilder) chart(title, tone string, figureOf func(report.WeekCount) figure) weekChart {
+func (b *overviewBuilder) chart(title, tone string, figureOf func(report.WeekCount) figure) weekChart {
 	var values []weekValue
 	for _, week := range b.doc.Weeks {
 		amount := figureOf(week)
@@ -57,13 +57,13 @@ func (b *cityBuilder) chart(title, tone string, figureOf func(report.WeekCount) 
 }
 
 // isOver reports whether a well-formed period has ended.
-func (b *cityBuilder) isOver(period view.Period) bool {
+func (b *overviewBuilder) isOver(period view.Period) bool {
 	_, lastDay, _ := period.Dates()
 	return lastDay < b.doc.Zone.DateOf(b.doc.Until)
 }
 
 // workloadAfter links the workload of a period, which is that at its end or, if it is not over, that of now.
-func (b *cityBuilder) workloadAfter(period report.WeekCount) workloadCells {
+func (b *overviewBuilder) workloadAfter(period report.WeekCount) workloadCells {
 	if !b.isOver(period.Week) {
 		return b.workload(period.Workload, view.Query{})
 	}
@@ -76,7 +76,7 @@ func (b *cityBuilder) workloadAfter(period report.WeekCount) workloadCells {
 }
 
 // wholeOf returns the end of "6 of 64", or "" where it would read "0 of 0".
-func (b *cityBuilder) wholeOf(n int) string {
+func (b *overviewBuilder) wholeOf(n int) string {
 	if n == 0 {
 		return ""
 	}

@@ -20,7 +20,7 @@ type findingsLine struct {
 }
 
 // findings sums up the overview's unanswered findings, and adds its loops, late steps and office habits.
-func (b *cityBuilder) findings() *findingsLine {
+func (b *overviewBuilder) findings() *findingsLine {
 	total := b.doc.Total()
 	line := &findingsLine{
 		Circling: b.count(total.Circulating, view.Query{Report: view.ReportFilter{Circulating: true}}),
@@ -52,7 +52,7 @@ func (b *cityBuilder) findings() *findingsLine {
 }
 
 // unanswered counts the findings of a family that await an answer.
-func (b *cityBuilder) unanswered(family *report.FamilyCount) figure {
+func (b *overviewBuilder) unanswered(family *report.FamilyCount) figure {
 	query := view.Query{
 		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true},
 	}

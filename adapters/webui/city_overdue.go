@@ -32,7 +32,7 @@ const (
 )
 
 // overdueRows returns the cases that have been overdue for longest.
-func (b *cityBuilder) overdueRows() ([]overdueRow, error) {
+func (b *overviewBuilder) overdueRows() ([]overdueRow, error) {
 	// The overview lists the cases with a late step too, after the overdue ones.
 	var ids []string
 	for _, c := range firstN(b.doc.AnyOverdue, maxOverdueRows) {
@@ -62,7 +62,7 @@ func (b *cityBuilder) overdueRows() ([]overdueRow, error) {
 	return rows, nil
 }
 
-func (b *cityBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCase) overdueRow {
+func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCase) overdueRow {
 	listed := b.newCaseRow(c)
 	holder := deref(c.Holder)
 	// The holder is the other office that is doing the step, or else the officer, or else the unit of an unclaimed
@@ -94,7 +94,7 @@ func (b *cityBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCase) 
 }
 
 // reminder says who has reminded the holder of a case and when, or why nobody can. It returns "" otherwise.
-func (b *cityBuilder) reminder(c *view.ListedCase) string {
+func (b *overviewBuilder) reminder(c *view.ListedCase) string {
 	// A request in the district itself is a case of its own, whose holder can be reminded.
 	if office := c.AtOffice(); office != nil && deref(office.District) != b.district.District {
 		return b.say("A reminder cannot be sent from here: call or write to that office.")
@@ -109,7 +109,7 @@ func (b *cityBuilder) reminder(c *view.ListedCase) string {
 	return ""
 }
 
-func (b *cityBuilder) shareCell(share view.Share) shareCell {
+func (b *overviewBuilder) shareCell(share view.Share) shareCell {
 	cell := shareCell{Title: share.Party.Title, Percent: share.PercentText()}
 	if share.Party.Officer == nil {
 		return cell
@@ -125,7 +125,7 @@ func (b *cityBuilder) shareCell(share view.Share) shareCell {
 }
 
 // followUpMove returns what the user can do about a late case, or nil. It offers no second reminder on one day.
-func (b *cityBuilder) followUpMove(c *view.ListedCase) *moveButton {
+func (b *overviewBuilder) followUpMove(c *view.ListedCase) *moveButton {
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
 		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
 	})

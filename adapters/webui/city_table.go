@@ -124,7 +124,7 @@ var partyColumns = []partyColumn{{
 }}
 
 // sortTable adds the headings of a table, and sorts its rows by the column that the URL names, or the usual one.
-func (b *cityBuilder) sortTable(table *partyTable, usual string) {
+func (b *overviewBuilder) sortTable(table *partyTable, usual string) {
 	// Rows with equal values are in the order of their names, the units before any other party.
 	slices.SortStableFunc(table.Rows, func(x, y partyRow) int {
 		return cmp.Or(btoi(y.isUnit)-btoi(x.isUnit), compareTitles(x.Title, y.Title))
@@ -175,7 +175,7 @@ func (c partyColumn) sort(rows []partyRow, isReversed bool) string {
 }
 
 // districtRow returns the figures of a district, or of all if it has no id.
-func (b *cityBuilder) districtRow(district *report.DistrictCount) partyRow {
+func (b *overviewBuilder) districtRow(district *report.DistrictCount) partyRow {
 	row := b.countsRow(district.District, "", district.Counts)
 	row.Title = district.Title
 	row.Overdue = b.countIn(district.District, district.ResultOverdue, view.Query{ResultOverdue: true})
@@ -186,7 +186,7 @@ func (b *cityBuilder) districtRow(district *report.DistrictCount) partyRow {
 }
 
 // countsRow links the counts of the period to their cases in a district, and in one of its units unless that is "".
-func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) partyRow {
+func (b *overviewBuilder) countsRow(district, unit string, counts report.Counts) partyRow {
 	count := func(n int, filter view.ReportFilter) figure {
 		filter.Charged = unit
 		return b.countIn(district, n, view.Query{Report: filter})
@@ -206,7 +206,7 @@ func (b *cityBuilder) countsRow(district, unit string, counts report.Counts) par
 	}
 }
 
-func (b *cityBuilder) rate(part figure, whole int) rate {
+func (b *overviewBuilder) rate(part figure, whole int) rate {
 	if whole == 0 {
 		return rate{}
 	}

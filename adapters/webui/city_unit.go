@@ -15,7 +15,7 @@ import (
 type workloadCells struct{ Pending, Overdue figure }
 
 // workload links the numbers of a workload to the cases that a query selects, narrowed to the pending and the overdue.
-func (b *cityBuilder) workload(load report.Workload, query view.Query) workloadCells {
+func (b *overviewBuilder) workload(load report.Workload, query view.Query) workloadCells {
 	query.Report.Pending = true
 	pending := b.count(load.Pending, query)
 
@@ -24,7 +24,7 @@ func (b *cityBuilder) workload(load report.Workload, query view.Query) workloadC
 }
 
 // unitRows returns the units of one district, the outside bodies, any other party with excess, and the other waits.
-func (b *cityBuilder) unitRows() (rows []partyRow) {
+func (b *overviewBuilder) unitRows() (rows []partyRow) {
 	for i := range b.doc.Units {
 		rows = append(rows, b.unitRow(&b.doc.Units[i]))
 	}
@@ -73,7 +73,7 @@ func (req *request) headedUnits() (*partyTable, error) {
 	if err != nil {
 		return nil, err
 	}
-	builder := cityBuilder{request: req, doc: &doc, district: req.home}
+	builder := overviewBuilder{request: req, doc: &doc, district: req.home}
 
 	table := &partyTable{IsOfUnits: true}
 	for _, unit := range req.home.Units {
@@ -103,7 +103,7 @@ func (req *request) unitWithoutWork(unit *view.Unit) report.UnitCount {
 	return figures
 }
 
-func (b *cityBuilder) unitRow(unit *report.UnitCount) partyRow {
+func (b *overviewBuilder) unitRow(unit *report.UnitCount) partyRow {
 	row := b.countsRow(b.district.District, unit.Unit, unit.Counts)
 	row.Title = unit.Label().In(b.lang)
 	row.workloadCells = b.workload(unit.Workload, view.Query{Unit: unit.Unit})
@@ -132,7 +132,7 @@ func (b *cityBuilder) unitRow(unit *report.UnitCount) partyRow {
 	return row
 }
 
-func (b *cityBuilder) officerRow(unit string, officer report.OfficerCount) partyRow {
+func (b *overviewBuilder) officerRow(unit string, officer report.OfficerCount) partyRow {
 	row := partyRow{
 		Title:         officer.Name,
 		URL:           officerURL(b.district.District, officer.Officer, b.doc.Period),

@@ -16,7 +16,7 @@ import (
 // form that opens a case or what a search found. The cases that wait at the counter are beside it.
 type counterPage struct {
 	layout
-	reception
+	openingPart
 	Notice   *banner
 	Frequent []catalogueRow // the procedures that have a button
 	Query    string         // what the user searched for
@@ -48,7 +48,7 @@ const counterRows = 5
 // showCounter renders the counter. Its main card has the case, the search or the procedure that the URL names, or
 // else the form of the usual procedure.
 func (req *request) showCounter() error {
-	notice, err := req.deskBanner()
+	notice, err := req.myWorkBanner()
 	if err != nil {
 		return err
 	}
@@ -102,10 +102,10 @@ func (req *request) renderCounterRefusal(status int, notice *banner, ref string,
 func (req *request) newCounterPage(notice *banner) (*counterPage, error) {
 	page := &counterPage{layout: req.newLayout(req.say("One-stop counter"), "/reception"), Notice: notice}
 	page.Follows = req.r.FormValue(followsParam)
-	if err := req.addDistricts(&page.reception); err != nil {
+	if err := req.addDistricts(&page.openingPart); err != nil {
 		return nil, err
 	}
-	if err := req.addProcedures(&page.reception); err != nil {
+	if err := req.addProcedures(&page.openingPart); err != nil {
 		return nil, err
 	}
 

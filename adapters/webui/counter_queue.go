@@ -35,7 +35,7 @@ func (req *request) newCounterQueue(work view.Outline) (counterQueue, error) {
 	// Whoever stands at the counter has most likely come for the result that has just arrived.
 	slices.SortStableFunc(bySection[results], func(a, b *view.OutlinedCase) int { return b.Since.Compare(a.Since) })
 
-	desk := &deskBuilder{request: req, lastVisit: req.noteVisit(), from: buildURL("/reception", req.listPosition())}
+	desk := &myWorkBuilder{request: req, lastVisit: req.noteVisit(), from: buildURL("/reception", req.listPosition())}
 	queue := counterQueue{
 		URL:     desk.from,
 		Since:   desk.lastVisit.UTC().Format(time.RFC3339Nano),
@@ -61,7 +61,7 @@ func (req *request) newCounterQueue(work view.Outline) (counterQueue, error) {
 }
 
 // queuedRow returns the row of a case in the inbox of the counter.
-func (b *deskBuilder) queuedRow(c *view.ListedCase) (row caseRow) {
+func (b *myWorkBuilder) queuedRow(c *view.ListedCase) (row caseRow) {
 	if c.Queue == "" || c.Confirms || c.Asked {
 		row = b.workRow(c)
 		row.Checkbox = nil

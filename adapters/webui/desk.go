@@ -19,8 +19,8 @@ import (
 // deskRows is the most rows on a page of the work list.
 const deskRows = 20
 
-// deskPage is the user's work list, the most urgent case first.
-type deskPage struct {
+// myWorkPage is the user's work list, the most urgent case first.
+type myWorkPage struct {
 	layout
 	Notice    *banner
 	HasNoWork bool // the user's post has no work list
@@ -45,17 +45,17 @@ const (
 	explainTab = "explain"
 )
 
-func (req *request) showDesk() error {
-	notice, err := req.deskBanner()
+func (req *request) showMyWork() error {
+	notice, err := req.myWorkBanner()
 	if err != nil {
 		return err
 	}
-	return req.renderDesk(http.StatusOK, notice, nil)
+	return req.renderMyWork(http.StatusOK, notice, nil)
 }
 
-// deskBanner confirms the action that the query of a redirect describes, or returns nil if there is none. An action on
+// myWorkBanner confirms the action that the query of a redirect describes, or returns nil if there is none. An action on
 // a single case (?done) gets a button that undoes it, if the user can.
-func (req *request) deskBanner() (*banner, error) {
+func (req *request) myWorkBanner() (*banner, error) {
 	query := req.r.URL.Query()
 	// recordBulk redirects here with the number of cases, once it has recorded an action for a whole selection.
 	if n, err := strconv.Atoi(query.Get("recorded")); err == nil {
@@ -84,12 +84,12 @@ func (req *request) deskBanner() (*banner, error) {
 	}
 
 	seq, _ := strconv.ParseInt(query.Get("seq"), 10, 64) // doneBanner has checked it
-	notice.Undo = req.deskUndoButton(&c, seq)
+	notice.Undo = req.myWorkUndoButton(&c, seq)
 	return notice, nil
 }
 
-// deskUndoButton returns the button that undoes entry seq of a case, or nil if the user cannot undo it.
-func (req *request) deskUndoButton(c *view.CaseDetail, seq int64) *moveButton {
+// myWorkUndoButton returns the button that undoes entry seq of a case, or nil if the user cannot undo it.
+func (req *request) myWorkUndoButton(c *view.CaseDetail, seq int64) *moveButton {
 	isLatest := seq == c.Seq
 	var undo *view.Option
 	// A claim is undone by releasing the case, which leaves any later entry in place, so it need not be the latest.
@@ -114,15 +114,15 @@ func (req *request) deskUndoButton(c *view.CaseDetail, seq int64) *moveButton {
 	return nil
 }
 
-// renderDesk renders the desk. If open is not nil, that form is shown instead of the one
+// renderMyWork renders the desk. If open is not nil, that form is shown instead of the one
 // that the URL names.
-func (req *request) renderDesk(status int, notice *banner, open *moveForm) error {
-	b := &deskBuilder{request: req, open: open}
+func (req *request) renderMyWork(status int, notice *banner, open *moveForm) error {
+	b := &myWorkBuilder{request: req, open: open}
 	return b.renderPage(status, notice)
 }
 
-// deskBuilder builds a deskPage.
-type deskBuilder struct {
+// myWorkBuilder builds a myWorkPage.
+type myWorkBuilder struct {
 	*request
 	open *moveForm
 	// selected has the numbers of the cases that stay selected, each with the reason for its refusal or "".
@@ -132,7 +132,7 @@ type deskBuilder struct {
 }
 
 // renderPage reads the user's work and renders the desk with one page of the current tab.
-func (b *deskBuilder) renderPage(status int, notice *banner) error {
+func (b *myWorkBuilder) renderPage(status int, notice *banner) error {
 	// Some posts, such as an administrator's, have no work list. They still get the page.
 	work, err := b.outlineWork()
 	if err != nil && !errors.Is(err, engine.ErrDenied) {
@@ -143,7 +143,7 @@ func (b *deskBuilder) renderPage(status int, notice *banner) error {
 
 	b.from = buildURL("/", b.listPosition())
 	b.lastVisit = b.noteVisit()
-	page := deskPage{
+	page := myWorkPage{
 		layout:    b.newLayout(b.say("My work"), "/"),
 		Notice:    notice,
 		HasNoWork: hasNoWork,
@@ -208,7 +208,7 @@ func needsOnlyAnswer(why view.Why, isAsked bool) bool {
 }
 
 // addHeadline says how much work there is and how urgent it is, and puts the total into the page's title.
-func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.OutlinedCase, toExplain int) {
+func (b *myWorkBuilder) addHeadline(page *myWorkPage, toDo []*view.OutlinedCase, toExplain int) {
 	switch {
 	case page.HasNoWork:
 		page.Headline = b.say("Your post does not handle cases")
@@ -241,7 +241,7 @@ func (b *deskBuilder) addHeadline(page *deskPage, toDo []*view.OutlinedCase, toE
 }
 
 // addList adds the links to the tabs, and one page of the current tab.
-func (b *deskBuilder) addList(page *deskPage, tabs []workList, team []colleague) error {
+func (b *myWorkBuilder) addList(page *myWorkPage, tabs []workList, team []colleague) error {
 	current, row := b.locate(tabs)
 	for _, tab := range tabs {
 		link := navTab{URL: tabURL("/", tab.Name, 0), Title: tab.Title, Current: tab.Name == current.Name}
@@ -271,7 +271,7 @@ func (b *deskBuilder) addList(page *deskPage, tabs []workList, team []colleague)
 
 // locate returns the tab to show and the index of a row on its page. A case with an open form prevails over
 // the position in the URL. An unknown tab means the first one.
-func (b *deskBuilder) locate(tabs []workList) (current workList, row int) {
+func (b *myWorkBuilder) locate(tabs []workList) (current workList, row int) {
 	position := b.listPosition()
 	number := cmp.Or(deref(b.open).Case, b.r.URL.Query().Get("case"))
 	hasOpenForm := func(c *view.OutlinedCase) bool { return c.Number == number }

@@ -83,7 +83,7 @@ func (req *request) postBulk() error {
 	// A withheld form, such as one sent after its session had ended, records nothing. Its cases are selected again.
 	if req.withheld != nil {
 		status, notice := req.rejection(req.withheld)
-		desk := &deskBuilder{request: req, selected: map[string]string{}}
+		desk := &myWorkBuilder{request: req, selected: map[string]string{}}
 		for _, s := range selection {
 			desk.selected[s.number] = ""
 		}
@@ -91,7 +91,7 @@ func (req *request) postBulk() error {
 	}
 	if len(selection) == 0 {
 		notice := &banner{Text: req.say("No case is selected."), IsError: true}
-		return req.renderDesk(web.Status(web.CodeInvalid), notice, nil)
+		return req.renderMyWork(web.Status(web.CodeInvalid), notice, nil)
 	}
 
 	// A claim or an assignment changes only who has a case. Before a move, the user should see the applicants and
@@ -245,7 +245,7 @@ func (req *request) recordBulk(selection []selectedCase) error {
 	}
 
 	notice.Text = req.say("Recorded for %d {case|cases}; %d could not be recorded:", recorded, len(refused))
-	desk := &deskBuilder{request: req, selected: refused}
+	desk := &myWorkBuilder{request: req, selected: refused}
 	return desk.renderPage(status, notice)
 }
 

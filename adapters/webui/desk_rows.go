@@ -10,7 +10,7 @@ import (
 )
 
 // addRows adds the rows of the cases to a page.
-func (b *deskBuilder) addRows(page *deskPage, cases []*view.ListedCase) (err error) {
+func (b *myWorkBuilder) addRows(page *myWorkPage, cases []*view.ListedCase) (err error) {
 	var values []string
 	for _, c := range cases {
 		row := b.workRow(c)
@@ -30,7 +30,7 @@ func (b *deskBuilder) addRows(page *deskPage, cases []*view.ListedCase) (err err
 }
 
 // workRow returns the row of a case that needs the user.
-func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
+func (b *myWorkBuilder) workRow(listed *view.ListedCase) caseRow {
 	row := b.newCaseRow(listed)
 	if listed.For != nil { // the case belongs to an officer for whom the user stands in
 		row.Duty = b.say("For %s: %s", listed.ForName, view.Uncapitalise(row.Duty))
@@ -55,7 +55,7 @@ func (b *deskBuilder) workRow(listed *view.ListedCase) caseRow {
 }
 
 // addRemark says in a row why the case needs the user, or what has just happened to it.
-func (b *deskBuilder) addRemark(row *caseRow, c *view.ListedCase) {
+func (b *myWorkBuilder) addRemark(row *caseRow, c *view.ListedCase) {
 	// A row has room for one remark. What the case needs or lacks comes first, then a leader's newest prompt, then
 	// what has last happened to it, and last an unanswered finding.
 	switch {
@@ -100,7 +100,7 @@ func (req *request) draftLinks(c *view.ListedCase) (links []documentLink) {
 }
 
 // addMove gives a row its main button, if it has one. The case page offers all other moves.
-func (b *deskBuilder) addMove(row *caseRow, c *view.ListedCase) {
+func (b *myWorkBuilder) addMove(row *caseRow, c *view.ListedCase) {
 	// A leader's question comes before the work. A returned answer has the button only if there is no work.
 	isQuestioned := slices.ContainsFunc(c.Prompts, func(prompt view.Prompt) bool {
 		return prompt.Kind == casefile.Asked && prompt.Officer == b.actorIn(&c.Case)
@@ -157,7 +157,7 @@ func onwardMove(c *view.Case, options []view.Option) *view.Option {
 }
 
 // deskButton returns the button for an option. It opens a form only if the option needs input.
-func (b *deskBuilder) deskButton(c *view.ListedCase, option *view.Option) *moveButton {
+func (b *myWorkBuilder) deskButton(c *view.ListedCase, option *view.Option) *moveButton {
 	m := newMoveButton(&c.Case, option)
 	m.From = b.from
 	if needsInput(option) {
@@ -167,7 +167,7 @@ func (b *deskBuilder) deskButton(c *view.ListedCase, option *view.Option) *moveB
 }
 
 // openForm returns the form that is open under the row of a case, or nil.
-func (b *deskBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
+func (b *myWorkBuilder) openForm(c *view.ListedCase) (*moveForm, error) {
 	if b.open != nil && b.open.Case == c.Number {
 		return b.open, nil
 	}

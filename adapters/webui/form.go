@@ -120,7 +120,7 @@ type formField struct {
 	Input       string // text, long, number, date, instant, file, one, list, many, or signed for a reason only shown
 	Unit        string // of a number, or ""
 	Optional    bool
-	IsYesOrNo   bool // the reception shows it as one check box, and folds it away if it is optional
+	IsYesOrNo   bool // the counter shows it as one check box, and folds it away if it is optional
 	Given       []string
 	Choices     []view.Choice
 	Min, Max    string

@@ -12,7 +12,7 @@ import (
 // showHome shows the work list. After a sign-in, it sends the user to the page of their job.
 func (req *request) showHome() error {
 	if !req.r.URL.Query().Has(web.SignedInParameter) {
-		return req.showDesk()
+		return req.showMyWork()
 	}
 
 	address, err := req.landingURL()

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// reception is the part of the counter that opens a case: the choice of a procedure, and then its form.
-type reception struct {
+// openingPart is the part of the counter that opens a case: the choice of a procedure, and then its form.
+type openingPart struct {
 	Districts    []view.Choice // the user's own, then the others for which they receive; nil if there are none
 	Elsewhere    view.Choice   // the competent district, unless that is the user's own
 	Procedures   []catalogueRow
@@ -56,7 +56,7 @@ type reception struct {
 const followsParam = "follows"
 
 // ProcedureURL returns the address of the form of a procedure or, for "", of the list of procedures.
-func (p *reception) ProcedureURL(name string) string {
+func (p *openingPart) ProcedureURL(name string) string {
 	params := url.Values{"procedure": {name}}
 	if p.Elsewhere.Value != "" {
 		params.Set("district", p.Elsewhere.Value)
@@ -68,7 +68,7 @@ func (p *reception) ProcedureURL(name string) string {
 }
 
 // IsUnusual reports whether the user has filled in, or must mend, something that is folded away at first.
-func (p *reception) IsUnusual() bool {
+func (p *openingPart) IsUnusual() bool {
 	mustShow := func(f formField) bool { return f.Has("true") || f.Problem != "" }
 	return p.Received != "" || slices.ContainsFunc(p.Circumstances, mustShow)
 }
@@ -88,7 +88,7 @@ func (req *request) competent() *request {
 }
 
 // addDistricts adds the districts among which the user chooses the competent one.
-func (req *request) addDistricts(p *reception) error {
+func (req *request) addDistricts(p *openingPart) error {
 	// Desks receive for each other only within a province. The choice is for desk officers, so a user who may
 	// open no case in their own district does not get it. A replacement stays in the district of the voided case.
 	if req.home.Province != "" && req.canReceive() && p.Follows == "" {
@@ -115,7 +115,7 @@ func (req *request) addDistricts(p *reception) error {
 }
 
 // addProcedures adds the procedures that the user can receive or, for another district, those that it runs.
-func (req *request) addProcedures(p *reception) error {
+func (req *request) addProcedures(p *openingPart) error {
 	if p.Elsewhere.Value == "" {
 		for _, own := range req.home.Procedures {
 			if own.MayOpen {
@@ -139,8 +139,8 @@ func (req *request) addProcedures(p *reception) error {
 	return nil
 }
 
-// renderReception shows the counter with the form of an opening that was posted. open may be nil.
-func (req *request) renderReception(status int, notice *banner, open *moveForm) error {
+// renderOpening shows the counter with the form of an opening that was posted. open may be nil.
+func (req *request) renderOpening(status int, notice *banner, open *moveForm) error {
 	p, err := req.newCounterPage(notice)
 	if err != nil {
 		return err
@@ -265,7 +265,7 @@ func askForName(form *moveForm, m *procedure.Machine) {
 }
 
 // arrange sorts the fields of a form into the parts of the page. In each, the required fields come first.
-func (p *reception) arrange(form *moveForm) {
+func (p *openingPart) arrange(form *moveForm) {
 	p.Form = form
 	slices.SortStableFunc(form.Fields, func(a, b formField) int { return btoi(a.Optional) - btoi(b.Optional) })
 
@@ -390,7 +390,7 @@ func (req *request) openingForm(name string, given url.Values) (*moveForm, error
 }
 
 // choose finds procedures by their name, or else with [web.Search]. It selects a single match, unless that is partial.
-func (p *reception) choose(input string, among []catalogueRow) {
+func (p *openingPart) choose(input string, among []catalogueRow) {
 	folded := i18n.Fold(input)
 	p.Chosen = view.Choice{}
 	p.Matches = nil
@@ -414,8 +414,8 @@ func (p *reception) choose(input string, among []catalogueRow) {
 	}
 }
 
-// postReception opens a case, and leads to the slip that the applicant takes away, or else to the case's page.
-func (req *request) postReception() error {
+// postOpening opens a case, and leads to the slip that the applicant takes away, or else to the case's page.
+func (req *request) postOpening() error {
 	if err := req.parseForm(); err != nil {
 		return err
 	}
@@ -512,12 +512,12 @@ func (req *request) renderReloadedOpening(name string) error {
 	if errors.Is(err, engine.ErrNotFound) {
 		_, status := web.Classify(err)
 		notice := &banner{IsError: true, Text: req.say("This procedure was not in force here at that time.")}
-		return req.renderReception(status, notice, nil)
+		return req.renderOpening(status, notice, nil)
 	}
 	if err != nil {
 		return err
 	}
-	return req.renderReception(http.StatusOK, nil, form)
+	return req.renderOpening(http.StatusOK, nil, form)
 }
 
 // knownDuplicates returns the numbers of the open cases that an opening seems to repeat.
@@ -545,7 +545,7 @@ func (req *request) renderDuplicate(name string, numbers []string) error {
 		URL:     caseURL(numbers[last]),
 		Lines:   numbers[:last],
 	}
-	return req.renderReception(web.Status(web.CodeConflict), notice, form)
+	return req.renderOpening(web.Status(web.CodeConflict), notice, form)
 }
 
 // renderRefusedOpening shows the form again, with a fresh id and the reason why it opened no case.
@@ -575,7 +575,7 @@ func (req *request) renderRefusedOpening(name string, cause error) error {
 	}
 
 	_, status := web.Classify(cause)
-	return req.renderReception(status, notice, form)
+	return req.renderOpening(status, notice, form)
 }
 
 // issueReceipt makes the move that issues the receipt of a new case, and reports whether it

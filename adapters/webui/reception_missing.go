@@ -13,7 +13,7 @@ import (
 // An incomplete application is recorded too, so that nobody is sent away without a trace. Its opening names the
 // missing documents, and the applicant leaves with the printed request for them.
 
-// The controls of the reception's form that ask for the missing documents.
+// The controls of the opening form that ask for the missing documents.
 const (
 	askForMissingButton = "ask_for_missing"
 	missingReasonField  = "missing_reason"

@@ -29,7 +29,7 @@ const (
 
 // resumers show a withheld form again, by the route to which it was sent. Other forms are not saved.
 var resumers = map[string]func(*request) error{
-	"POST /reception":            (*request).postReception,
+	"POST /reception":            (*request).postOpening,
 	"POST /cases/{case}":         (*request).postCommand,
 	"POST /cases/{case}/correct": (*request).postCorrect,
 	"POST /admin/storm":          administer((*administration).closeDistricts),
