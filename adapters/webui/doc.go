@@ -11,11 +11,9 @@
 // Pages work without JavaScript and load nothing from other hosts, which their
 // Content-Security-Policy enforces.
 //
-// A page has a Go file and a template of the same name. Its handler is a method of
-// request that fills a page model (a struct whose name ends in Page) and renders it.
-// Templates refer to the fields of these models by name, so the compiler does not check
-// them. All pages share one style sheet: a base that the sign-in uses too, followed by the files
-// of static/style.
-//
-// The API of this package may change in any release.
+// To find a page, start at routes.go, which names the handler of each address. The handler and its template have
+// the same path in two folders, such as internal/casework/counter.go and templates/casework/counter.html.
+// A handler fills a page model (a struct whose name ends in Page) and renders it. Templates refer to the fields of
+// these models by name, so only the tests in internal/pagetest check them. All pages share one style sheet: a base
+// that the sign-in uses too, followed by the files of static/style.
 package webui

@@ -18,6 +18,7 @@ import (
 	"github.com/yuin/goldmark/extension"
 	"github.com/yuin/goldmark/text"
 
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/procedures"
 )
@@ -41,13 +42,13 @@ const (
 )
 
 type guidePage struct {
-	layout
+	ui.Layout
 	Body    template.HTML
 	HasDocs bool
 }
 
-func (req *request) showGuide() error {
-	name := guideNames.In(req.lang)
+func showGuide(req *ui.Request) error {
+	name := guideNames.In(req.Lang)
 	source, err := guideFiles.ReadFile(name)
 	if err != nil {
 		return err
@@ -57,12 +58,12 @@ func (req *request) showGuide() error {
 		return err
 	}
 
-	page := guidePage{layout: req.newPublicLayout(req.say("Guide")), Body: guide.Body, HasDocs: req.Docs != nil}
-	return req.render(http.StatusOK, "guide.html", page)
+	page := guidePage{Layout: req.NewPublicLayout(req.Say("Guide")), Body: guide.Body, HasDocs: req.Docs != nil}
+	return req.Render(http.StatusOK, "guide.html", page)
 }
 
 type docsPage struct {
-	layout
+	ui.Layout
 	article
 	// URL is the page's own address, and Menu has the sections of the index.
 	URL  string
@@ -70,18 +71,18 @@ type docsPage struct {
 }
 
 // showDocs serves a page or a picture of the documentation, which is in English only.
-func (req *request) showDocs() error {
-	req.lang = i18n.EN
-	name := cmp.Or(req.r.PathValue("name"), docsIndex)
-	file, source, err := req.readDoc(name)
+func showDocs(req *ui.Request) error {
+	req.Lang = i18n.EN
+	name := cmp.Or(req.R.PathValue("name"), docsIndex)
+	file, source, err := readDoc(req, name)
 	if err != nil { // the name comes from the URL, so a file that cannot be read is taken for a wrong address
-		return errNoPage
+		return ui.ErrNoPage
 	}
 
 	if path.Ext(name) != ".md" {
 		// The file is a picture. An SVG has inline styles, which the policy of the pages would block.
-		req.w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
-		http.ServeFileFS(req.w, req.r, req.Docs, name)
+		req.W.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
+		http.ServeFileFS(req.W, req.R, req.Docs, name)
 		return nil
 	}
 	content, err := renderMarkdown(file, source)
@@ -98,8 +99,8 @@ func (req *request) showDocs() error {
 		return err
 	}
 
-	return req.render(http.StatusOK, "docs.html", docsPage{
-		layout:  layout{Title: content.Heading},
+	return req.Render(http.StatusOK, "docs.html", docsPage{
+		Layout:  ui.Layout{Title: content.Heading},
 		article: content,
 		URL:     servedAt(file),
 		Menu:    index.Sections,
@@ -107,8 +108,8 @@ func (req *request) showDocs() error {
 }
 
 // readDoc returns the requested file of the documentation, with its path in the repository.
-func (req *request) readDoc(name string) (file string, source []byte, err error) {
-	if req.r.URL.Path == languageURL { // the reference of the procedure language is not in the docs folder
+func readDoc(req *ui.Request, name string) (file string, source []byte, err error) {
+	if req.R.URL.Path == languageURL { // the reference of the procedure language is not in the docs folder
 		return languageFile, []byte(procedures.Reference()), nil
 	}
 	source, err = fs.ReadFile(req.Docs, name)

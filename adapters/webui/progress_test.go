@@ -8,15 +8,17 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
 )
 
 func TestProgressPrecedesTheAnswerToSlowWork(t *testing.T) {
-	fail := func(req *request) { req.renderPublicError(errNoPage) }
-	redirect := func(req *request) { _ = req.redirect("/admin") }
+	fail := func(req *ui.Request) { req.RenderPublicError(ui.ErrNoPage) }
+	redirect := func(req *ui.Request) { _ = req.Redirect("/admin") }
 	for name, test := range map[string]struct {
 		accept       string
 		step         time.Duration
-		end          func(*request)
+		end          func(*ui.Request)
 		status, bars int
 		want         string
 	}{
@@ -28,17 +30,18 @@ func TestProgressPrecedesTheAnswerToSlowWork(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, leave := context.WithCancel(t.Context())
 			w := httptest.NewRecorder()
-			req := new(server).newRequest(w, httptest.NewRequestWithContext(ctx, http.MethodPost, "/", nil))
-			req.r.Header.Set("Accept", test.accept)
+			shared := &ui.Server{Templates: templates}
+			req := shared.NewRequest(w, httptest.NewRequestWithContext(ctx, http.MethodPost, "/", nil))
+			req.R.Header.Set("Accept", test.accept)
 
-			report := req.showProgress("Work")
+			report := req.ShowProgress("Work")
 			leave()
 			for i := range 4 {
 				time.Sleep(test.step)
 				report(i+1, 4)
 			}
-			if req.ctx().Err() != nil || w.Flushed != (test.bars > 0) {
-				t.Errorf("%s: the work ends with %v; flushed: %t", name, req.ctx().Err(), w.Flushed)
+			if req.Ctx().Err() != nil || w.Flushed != (test.bars > 0) {
+				t.Errorf("%s: the work ends with %v; flushed: %t", name, req.Ctx().Err(), w.Flushed)
 			}
 
 			test.end(req)

@@ -15,6 +15,11 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/webui/internal/adminui"
+	"github.com/motcua/motcua/adapters/webui/internal/casework"
+	"github.com/motcua/motcua/adapters/webui/internal/editor"
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -22,24 +27,24 @@ import (
 const (
 	savedFormLife     = time.Hour
 	maxSavedBytes     = 4 * maxOwnSavedBytes
-	maxOwnSavedBytes  = maxFileBytes + maxTextBytes
+	maxOwnSavedBytes  = forms.MaxFileBytes + forms.MaxTextBytes
 	maxOwnSavedForms  = 16
 	savedFormReadTime = time.Minute
 )
 
 // resumers show a withheld form again, by the route to which it was sent. Other forms are not saved.
-var resumers = map[string]func(*request) error{
-	"POST /reception":            (*request).postOpening,
-	"POST /cases/{case}":         (*request).postCommand,
-	"POST /cases/{case}/correct": (*request).postCorrect,
-	"POST /admin/storm":          administer((*administration).closeDistricts),
-	"POST /admin/{change}":       administer((*administration).change),
-	"POST /many":                 (*request).postBulk,
-	"/editor":                    (*request).checkFile,
-	"/editor/annex":              (*request).showAnnex,
-	"/editor/walk":               (*request).checkFile,
-	"POST /editor/publish":       (*request).checkFile,
-	"POST /editor/file":          (*request).checkFile,
+var resumers = map[string]func(*ui.Request) error{
+	"POST /reception":            casework.PostOpening,
+	"POST /cases/{case}":         casework.PostCommand,
+	"POST /cases/{case}/correct": casework.PostCorrect,
+	"POST /admin/storm":          adminui.Administer((*adminui.Administration).CloseDistricts),
+	"POST /admin/{change}":       adminui.Administer((*adminui.Administration).Change),
+	"POST /many":                 casework.PostBulk,
+	"/editor":                    editor.CheckFile,
+	"/editor/annex":              editor.ShowAnnex,
+	"/editor/walk":               editor.CheckFile,
+	"POST /editor/publish":       editor.CheckFile,
+	"POST /editor/file":          editor.CheckFile,
 }
 
 // savedForm is a form that was sent after its session had ended.
@@ -183,19 +188,19 @@ func (h *savedForms) take(token string, who view.Identity) *savedForm {
 }
 
 // resumeForm shows a saved form as it was sent, with its files. It records nothing.
-func (req *request) resumeForm() error {
-	form := req.savedForms.take(req.r.PathValue("token"), req.user)
+func (s *server) resumeForm(req *ui.Request) error {
+	form := s.savedForms.take(req.R.PathValue("token"), req.User)
 	if form == nil {
-		return badRequest(nil, "the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
+		return ui.BadRequest(nil, "the form that you sent after your session ended is no longer stored; if you have not sent it again, go back to it or fill it in again")
 	}
 
-	req.r = req.r.Clone(req.ctx())
-	req.r.Method = http.MethodPost
-	req.r.URL = &url.URL{Path: form.path, RawQuery: form.query}
-	req.r.Body = io.NopCloser(bytes.NewReader(form.body))
-	req.r.Header.Set("Content-Type", form.contentType)
-	req.r.SetPathValue("case", form.ref)
+	req.R = req.R.Clone(req.Ctx())
+	req.R.Method = http.MethodPost
+	req.R.URL = &url.URL{Path: form.path, RawQuery: form.query}
+	req.R.Body = io.NopCloser(bytes.NewReader(form.body))
+	req.R.Header.Set("Content-Type", form.contentType)
+	req.R.SetPathValue("case", form.ref)
 
-	req.withheld = badRequest(nil, "the session had ended, so nothing is recorded yet; check the form and send it again")
+	req.Withheld = ui.BadRequest(nil, "the session had ended, so nothing is recorded yet; check the form and send it again")
 	return resumers[form.route](req)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/slip"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/webui/internal/casework"
 )
 
 var (
@@ -33,7 +34,7 @@ var templateFolder, _ = fs.Sub(templateFiles, "templates") // the name is valid
 
 // templates are one set, so a page can use the parts that another area defines.
 var templates = web.NewTemplates(templateFolder, template.FuncMap{
-	"effect":     newEffectRow,
+	"effect":     casework.NewEffectRow,
 	"linkedHead": linkedHead,
 })
 

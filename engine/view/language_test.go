@@ -23,7 +23,8 @@ var userFacing = []string{
 	"engine/internal/command", "engine/internal/query", "engine/internal/upload", "engine/internal/background",
 	"engine/internal/configfiles",
 	"engine/internal/plugin", "engine/internal/kv", "engine/internal/match", "engine/internal/districts",
-	"adapters/webui", "cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
+	"adapters/webui", "adapters/webui/internal/*",
+	"cmd/internal/eventlog", "adapters/internal/web", "adapters/render",
 	"cmd/motcua", "cmd/internal/cli", "cmd/internal/server",
 }
 
@@ -32,7 +33,7 @@ var userFacing = []string{
 var technical = map[string]bool{
 	"fmt.Errorf": true, "errors.New": true, "panic": true, "MustCompile": true,
 	"Info": true, "InfoContext": true, "Warn": true, "WarnContext": true, "Error": true, "ErrorContext": true,
-	"log": true, "logFailure": true,
+	"log": true, "LogFailure": true,
 	"gauge": true, "counter": true, "family": true, // the help of a metric
 }
 

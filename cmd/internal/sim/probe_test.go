@@ -18,7 +18,7 @@ var routes = sync.OnceValue(func() (all []string) {
 		all = append(all, strings.ToUpper(m[1])+" /api/v1"+m[2])
 	}
 	routes := searchSource(`(?m)(?:Handle(?:Func)?\(|^\t\t)"(?:(GET|POST) )?(/[^"]+)"[,:]`,
-		"adapters/webui/server.go", "adapters/webui/admin.go", "adapters/public/server.go", "adapters/httpapi/signin.go")
+		"adapters/webui/routes.go", "adapters/public/server.go", "adapters/httpapi/signin.go")
 	for _, m := range routes {
 		if all = append(all, cmp.Or(m[1], "GET")+" "+m[2]); m[1] == "" {
 			all = append(all, "POST "+m[2])

@@ -47,7 +47,7 @@ func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
 	}
 	claim := casefile.BuiltinTitle(engine.Claim) // the engine names this button
 	source := `"` + claim.VI + `" "` + claim.EN + `" `
-	pages := read("*.go") + read("templates/*.html") + read("templates/*/*.html")
+	pages := read("*.go") + read("internal/*/*.go") + read("templates/*.html") + read("templates/*/*.html")
 	for _, literal := range stringLiteral.FindAllString(pages, -1) {
 		message, _ := strconv.Unquote(literal) // "" for what only looks like a literal
 		text := i18n.T(i18n.Msg(message))

@@ -1,0 +1,90 @@
+package adminui
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// notificationsPage lets the user choose what they are told, and where.
+type notificationsPage struct {
+	ui.Layout
+	Notice   *ui.Banner
+	Settings notification.NotificationSettings
+	Inputs   []*forms.Input
+}
+
+// ChooseNotifications shows the user's choice of notices, and stores one that is posted.
+func ChooseNotifications(req *ui.Request) error {
+	settings, err := notification.For(req.Client).Settings(req.Ctx(), "")
+	if err != nil {
+		return err
+	}
+	form, err := forms.NewInputs(req)
+	if err != nil {
+		return err
+	}
+
+	page := notificationsPage{Layout: req.NewLayout(req.Say("Notifications"), "/notifications"), Settings: settings}
+	chosen := askNotifications(req, &form, settings)
+	page.Inputs = form.All
+
+	if form.Posted == nil {
+		if req.R.URL.Query().Has("saved") { // set by the redirect below
+			page.Notice = &ui.Banner{Text: req.Say("Saved.")}
+		}
+		return req.Render(http.StatusOK, "adminui/notifications.html", page)
+	}
+
+	_, err = notification.For(req.Client).SetSettings(req.Ctx(), chosen)
+	if errors.Is(err, engine.ErrInvalid) { // such as a mistyped telephone number, which the user can correct
+		status, notice := req.Rejection(err)
+		page.Notice = notice
+		return req.Render(status, "adminui/notifications.html", page)
+	}
+	if err != nil {
+		return err
+	}
+	return req.Redirect("/notifications?saved=1")
+}
+
+// askNotifications adds the questions of the page to a form, and returns the settings with their answers.
+func askNotifications(
+	req *ui.Request, form *forms.Inputs, settings notification.NotificationSettings,
+) notification.NotificationSettings {
+	var current []string
+	for _, topic := range settings.Topics {
+		current = append(current, string(topic))
+	}
+	var choices []view.Choice
+	for _, topic := range view.OfficerTopics {
+		choices = append(choices, view.Choice{Value: string(topic), Title: topic.Title().In(req.Lang)})
+	}
+
+	topics := form.Tick("topics", req.Say("Tell me"), current, choices)
+	settings.Topics = nil
+	for _, topic := range topics.Values {
+		settings.Topics = append(settings.Topics, view.Topic(topic))
+	}
+
+	language := form.Ask("language", "select", req.Say("Language of the notifications"), string(settings.Language))
+	for _, lang := range i18n.Languages() {
+		language.Choices = append(language.Choices, view.Choice{Value: string(lang), Title: web.LanguageName(lang)})
+	}
+	settings.Language = i18n.Lang(language.Value())
+
+	// Only a gateway can send to a telephone. Without one, a stored number is still shown, so that it can be removed.
+	if settings.HasGateway || settings.Phone != "" {
+		phone := form.Ask("phone", "tel", req.Say("Telephone"), settings.Phone)
+		phone.Hint = req.Say("if you want messages there instead of e-mail")
+		settings.Phone = phone.Value()
+	}
+	return settings
+}

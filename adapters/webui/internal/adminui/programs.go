@@ -1,0 +1,271 @@
+package adminui
+
+import (
+	"cmp"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// programsPage lists what lets other programs into a district, with a form for one more.
+type programsPage struct {
+	adminLayout
+	Other        link // to the webhooks from the tokens, and back
+	Lead, Action string
+	Rows         []programRow
+	FormTitle    string
+	Inputs       []*forms.Input
+	Secret       string // of what was just made
+	Submit       string // the title of the form's button, unless it creates something
+}
+
+// programRow has buttons that post its ID under their Value.
+type programRow struct {
+	ID, Title, Detail, Warning string
+	Buttons                    []view.Choice
+}
+
+// showPrograms renders a page after what was posted to it, which ended with err.
+func (a *Administration) showPrograms(page *programsPage, err error) error {
+	page.Action = a.R.URL.RequestURI()
+	status := http.StatusOK
+	switch {
+	case forms.IsRefusal(err):
+		status, page.Notice = a.Rejection(err)
+	case err != nil:
+		return err
+	case a.R.Method == http.MethodPost && page.Secret == "": // a redirect would lose a new secret
+		return a.Redirect(page.Action)
+	}
+
+	a.W.Header().Set("Cache-Control", "no-store")
+	return a.Render(status, "adminui/programs.html", page)
+}
+
+// Tokens lists the tokens. A POST first revokes one, or makes one for a service.
+func (a *Administration) Tokens() error {
+	form, err := forms.NewInputs(a.Request)
+	if err != nil {
+		return err
+	}
+	service, validity := a.askService(&form)
+	page := &programsPage{
+		adminLayout: a.newAdminLayout(a.Say("Tokens")),
+		Other:       a.link("See the webhooks", "/admin/webhooks"),
+		Lead:        a.Say("Other programs use tokens to work in this district. The journal names the program at each of its moves."),
+		FormTitle:   a.Say("Issue a token to a program"),
+		Inputs:      form.All,
+	}
+
+	client := a.Access.As(a.User, a.Lang)
+	district := a.district.District
+	var postErr error // showPrograms reports a refusal on the page with the list
+	switch {
+	case form.Posted.Has("revoke"):
+		postErr = client.RevokeToken(a.Ctx(), district, form.Posted.Get("revoke"))
+	case form.Posted != nil:
+		var token view.Token
+		token, postErr = client.NewServiceToken(a.Ctx(), district, service, validity)
+		page.Secret = token.Secret
+	}
+
+	doc, err := client.Tokens(a.Ctx(), district)
+	if err != nil {
+		return err
+	}
+	for _, token := range doc.Tokens {
+		page.Rows = append(page.Rows, a.tokenRow(token))
+	}
+	return a.showPrograms(page, postErr)
+}
+
+func (a *Administration) tokenRow(token view.Token) programRow {
+	row := programRow{
+		ID:      token.ID,
+		Title:   token.Name,
+		Detail:  dateRange(a.Cal.Zone(), a.Cal.DateOf(token.Made), a.Cal.DateOf(token.Until)),
+		Buttons: []view.Choice{{Value: "revoke", Title: a.Say("Revoke")}},
+	}
+
+	if token.Service != nil {
+		service := *token.Service
+		service.Procedures = a.procedureTitles(service.Procedures)
+		row.Detail += "; " + service.Describe(a.Lang)
+	}
+	if token.IsSuspended {
+		row.Warning = a.Say("Suspended until the database is approved")
+	}
+	return row
+}
+
+// askService asks what a program may do, and for how long.
+func (a *Administration) askService(form *forms.Inputs) (service view.Service, validity time.Duration) {
+	name := form.Ask("name", "text", a.Say("Name of the program"), "").WithHint(a.Say("In lower case, such as: portal"))
+	days := form.Ask("days", "number", a.Say("Days of validity"), "90")
+	whom := form.Tick("for", a.Say("It may act for"), nil, []view.Choice{
+		{Value: "applicants", Title: a.Say("Applicants")},
+		{Value: "officers", Title: a.Say("Officers, except heads")},
+	})
+	tasks := form.Ask("tasks", "text", a.Say("Automatic tasks"), "").WithHint(a.Say("If a procedure gives it any."))
+	procedures := a.askProcedures(form)
+
+	service = view.Service{
+		Name:          name.Value(),
+		ForApplicants: whom.Has("applicants"),
+		ForOfficers:   whom.Has("officers"),
+		Tasks:         strings.Fields(tasks.Value()),
+		Procedures:    procedures.Values,
+	}
+	// What is no number gives 0, which is refused. A huge one is clamped to 16 bits, so that the duration
+	// cannot overflow into one that is accepted.
+	dayCount, _ := strconv.ParseInt(days.Value(), 10, 16)
+	return service, time.Duration(dayCount) * 24 * time.Hour
+}
+
+func (a *Administration) askProcedures(form *forms.Inputs) *forms.Input {
+	var runs []view.Choice
+	for _, p := range a.district.Procedures {
+		runs = append(runs, view.Choice{Value: p.Procedure, Title: p.Title})
+	}
+	return form.Tick("procedures", a.Say("Procedures"), nil, forms.SortedChoices(runs)).
+		WithHint(a.Say("With none ticked, a program that acts only for applicants gets all that are not confidential."))
+}
+
+func (a *Administration) procedureTitles(names []string) (titles []string) {
+	for _, name := range names {
+		titles = append(titles, cmp.Or(a.district.Runs(name).Title, name))
+	}
+	return titles
+}
+
+// Webhooks lists the webhooks, and handles the POSTs that remove, retry, change or add one. With the parameter change
+// in the URL, the form changes that webhook.
+func (a *Administration) Webhooks() error {
+	form, err := forms.NewInputs(a.Request)
+	if err != nil {
+		return err
+	}
+	query := a.R.URL.Query()
+	editedID := query.Get("change")
+	submit := a.askWebhook(&form, editedID)
+
+	page := &programsPage{
+		adminLayout: a.newAdminLayout(a.Say("Webhooks")),
+		Other:       a.link("See the tokens", "/admin/tokens"),
+		Lead:        a.Say("Every move of a case is posted to these addresses, without personal data."),
+		FormTitle:   a.Say("Add a webhook"),
+		Inputs:      form.All,
+	}
+	if editedID != "" {
+		page.Submit = a.Say("Confirm")
+	}
+	// A removal has redirected here. The forms post to the same URL, and their answers must not repeat the message.
+	if query.Has("dropped") && form.Posted == nil {
+		dropped, _ := strconv.Atoi(query.Get("dropped"))
+		page.Lead = a.Say("The webhook is removed, and %d undelivered {event|events} are discarded.", dropped)
+	}
+
+	// A POST ends with a redirect, unless there is an error or a new secret to show.
+	hooks := webhook.For(a.Client)
+	var postErr error
+	switch {
+	case form.Posted.Has("change"): // the button of a row, which only opens the form for that webhook
+		return a.redirectToWebhooks("change", form.Posted.Get("change"))
+	case form.Posted.Has("remove"):
+		dropped, err := hooks.Remove(a.Ctx(), form.Posted.Get("remove"))
+		if err == nil {
+			return a.redirectToWebhooks("dropped", strconv.Itoa(dropped))
+		}
+		postErr = err
+	case form.Posted.Has("retry"):
+		postErr = hooks.Retry(a.Ctx(), form.Posted.Get("retry"))
+	case form.Posted != nil:
+		var made webhook.Webhook
+		made, postErr = submit()
+		page.Secret = made.Secret
+	}
+	// This redirect, unlike that of showPrograms, drops "change" from the URL, which closes the form of that webhook.
+	hasResultToShow := postErr != nil || page.Secret != ""
+	if form.Posted != nil && !hasResultToShow {
+		return a.redirectToWebhooks("", "")
+	}
+
+	doc, err := hooks.List(a.Ctx())
+	if err != nil {
+		return err
+	}
+	for _, hook := range doc.Webhooks {
+		page.Rows = append(page.Rows, a.webhookRow(hook))
+		if hook.ID == editedID {
+			page.FormTitle = a.Say("Change the webhook %s", hook.URL)
+		}
+	}
+	return a.showPrograms(page, postErr)
+}
+
+// askWebhook asks how to change the webhook with an id or, for "", what a new one should be. It returns the function
+// that records the answers.
+func (a *Administration) askWebhook(form *forms.Inputs, id string) (submit func() (webhook.Webhook, error)) {
+	hooks := webhook.For(a.Client)
+	address := form.Ask("url", "url", a.Say("Address"), "")
+
+	if id == "" {
+		address.Required()
+		procedures := a.askProcedures(form).WithHint(a.Say("Leave all unticked to include every procedure."))
+		return func() (webhook.Webhook, error) {
+			return hooks.Add(a.Ctx(), webhook.Endpoint{URL: address.Value(), Procedures: procedures.Values})
+		}
+	}
+
+	address.WithHint(a.Say("Leave it empty to keep the address. Undelivered events are then posted at once."))
+	secret := form.Tick("secret", a.Say("Secret"), nil, []view.Choice{
+		{Value: "new", Title: a.Say("Make a new secret")},
+	})
+	return func() (webhook.Webhook, error) {
+		return hooks.Change(a.Ctx(), id, webhook.Change{URL: address.Value(), NewSecret: secret.Has("new")})
+	}
+}
+
+// redirectToWebhooks leads back to the list of webhooks, without the parameters that an earlier action has left.
+// It adds one parameter, unless name is "".
+func (a *Administration) redirectToWebhooks(name, value string) error {
+	query := a.R.URL.Query()
+	query.Del("change")
+	query.Del("dropped")
+	if name != "" {
+		query.Set(name, value)
+	}
+	return a.Redirect(ui.BuildURL("/admin/webhooks", query))
+}
+
+func (a *Administration) webhookRow(hook webhook.Webhook) programRow {
+	titles := strings.Join(a.procedureTitles(hook.Procedures), ", ")
+	row := programRow{ID: hook.ID, Title: hook.URL, Detail: cmp.Or(titles, a.Say("All procedures"))}
+	if hook.IsPartial {
+		row.Detail += a.Say("; from before a merger, so it gets only some of the cases")
+	}
+
+	// Nothing is posted to a suspended webhook, so a retry is not offered for it. For another whose posts have failed,
+	// the row quotes one error: that of a case which is still waiting, or else that of an event which the receiver has
+	// rejected for good.
+	if hook.IsSuspended {
+		row.Warning = a.Say("Suspended")
+		row.Detail += a.Say(". The person who added or changed this webhook is no longer an administrator. To take it over, press Change and make a new secret.")
+	} else if failure := cmp.Or(hook.Failure, hook.Rejection); failure != nil {
+		row.Warning = a.Say("%d {case|cases} not delivered", hook.Parked+hook.Rejected)
+		row.Detail += "; " + failure.Error
+		row.Buttons = []view.Choice{{Value: "retry", Title: a.Say("Try again")}}
+	}
+
+	row.Buttons = append(row.Buttons,
+		view.Choice{Value: "change", Title: a.Say("Change")},
+		view.Choice{Value: "remove", Title: a.Say("webhook::Remove")},
+	)
+	return row
+}

@@ -1,0 +1,56 @@
+package adminui
+
+import (
+	"slices"
+
+	"github.com/motcua/motcua/engine/view"
+)
+
+// describeProvince makes an overview begin with a province's districts and what they run. Its own office, which has few
+// officers and usually no cases, comes second.
+func (a *Administration) describeProvince(page *adminPage, districts []view.Choice) error {
+	runs, err := a.proceduresOfProvince(districts)
+	if err != nil {
+		return err
+	}
+	page.IsProvince = true
+	page.Districts = len(districts)
+	page.Runs = len(runs)
+
+	office := a.wardSection()
+	office.Title = a.Say("The province")
+	staff := a.staffSection()
+	staff.Title = a.Say("The province's own staff")
+	units := a.unitSection()
+	units.Title = a.Say("The province's own units")
+	page.Columns = [2][]adminSection{
+		{a.memberSection(), a.procedureSection(runs), a.calendarSection()},
+		{office, staff, units, a.serverSection()},
+	}
+	return nil
+}
+
+// proceduresOfProvince returns what the province or any of its districts runs, in the versions that most of them do.
+func (a *Administration) proceduresOfProvince(districts []view.Choice) (runs []view.DistrictProcedure, err error) {
+	catalogue, err := a.Request.Client.Procedures(a.Ctx())
+	if err != nil {
+		return nil, err
+	}
+
+	isInside := map[string]bool{a.district.District: true}
+	for _, district := range districts {
+		isInside[district.Value] = true
+	}
+	for i := range catalogue.Procedures {
+		version := &catalogue.Procedures[i]
+		version.Districts = slices.DeleteFunc(version.Districts, func(id string) bool { return !isInside[id] })
+	}
+
+	for _, version := range catalogue.Usual() {
+		if len(version.Districts) > 0 {
+			run := view.DistrictProcedure{Procedure: version.Procedure, Version: version.Version, Title: version.Title}
+			runs = append(runs, run)
+		}
+	}
+	return runs, nil
+}

@@ -1,0 +1,77 @@
+package adminui
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+const (
+	// suggestedHours are the office hours with which the form begins.
+	suggestedHours = "08:00-12:00, 13:00-17:00"
+	// mondayToFriday are the working days of setupCalendar.
+	mondayToFriday calendar.Weekdays = 1<<time.Monday | 1<<time.Tuesday | 1<<time.Wednesday | 1<<time.Thursday |
+		1<<time.Friday
+	// deskRole is the role in which most of the shipped procedures receive an application.
+	deskRole = "one_stop"
+)
+
+// askHours asks for the office hours, which become the file's first sessions, and when the counter is open on
+// Saturdays.
+func (s *setup) askHours() {
+	s.page.Hours = s.Ask("hours", "text", s.Say("Office hours"), suggestedHours).Required()
+	s.page.Hours.WithHint(s.Say("Monday to Friday. Time limits count these hours."))
+	if hours := s.page.Hours.Hours(); hours != nil {
+		s.file.Sessions = append(s.file.Sessions, calendar.Sessions{Days: mondayToFriday, Hours: hours})
+	}
+
+	s.page.Saturday = s.Ask("saturday", "text", s.Say("Counter hours on Saturday"), "")
+	s.page.Saturday.WithHint(s.Say("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
+	if hours := s.page.Saturday.Hours(); hours != nil {
+		s.file.Sessions = append(s.file.Sessions, calendar.Sessions{Days: 1 << time.Saturday, Hours: hours})
+	}
+}
+
+// askContact asks how applicants reach the desk. It must follow the roles, which say where the desk is.
+func (s *setup) askContact() {
+	phone := s.Ask("phone", "tel", s.Say("The desk's telephone"), "").WithHint(s.Say("Applicants see it."))
+	address := s.Ask("address", "text", s.Say("The desk's address"), "").WithHint(s.Say("Applicants see it."))
+	email := s.Ask("email", "email", s.Say("The desk's e-mail"), "").WithHint(s.Say("Applicants' replies go there."))
+	s.page.Contact = []*forms.Input{phone, address, email}
+
+	for _, unit := range s.deskUnits() {
+		unit.Phone = phone.Value()
+		unit.Address = address.Value()
+		unit.Email = email.Value()
+
+		isAboutEmail := func(fault source.Fault) bool { return fault.Path == "units."+unit.ID+".email" }
+		if slices.ContainsFunc(source.District("", setupFile(s.file).Text).Faults(), isAboutEmail) {
+			email.Refuse("Write it like name@office.example, or leave it empty.")
+		}
+	}
+}
+
+// deskUnits returns the units that have deskRole. If none has, it returns the ward's topmost units, whose contact
+// details apply to all below them.
+func (s *setup) deskUnits() []*organisation.Unit {
+	var desks, topmost []*organisation.Unit
+	for i := range s.file.Units {
+		switch unit := &s.file.Units[i]; {
+		case unit.ID == ui.OutsideUnit: // it is no part of the ward
+		case slices.Contains(s.boundTo(deskRole), unit.ID):
+			desks = append(desks, unit)
+		case unit.Parent == "":
+			topmost = append(topmost, unit)
+		}
+	}
+
+	if len(desks) == 0 {
+		return topmost
+	}
+	return desks
+}

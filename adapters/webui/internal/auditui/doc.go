@@ -1,0 +1,2 @@
+// Package auditui serves the Audit page, its samples of cases and its downloads.
+package auditui

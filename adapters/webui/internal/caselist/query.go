@@ -1,0 +1,248 @@
+package caselist
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// URL returns the URL of the list of the cases that match a query, in a district or, for "", in all that the user
+// may list. The URL has those fields of the query that [caseQuery.params] names.
+func URL(district string, query view.Query) string {
+	list := caseQuery{Query: query, district: district}
+	return ui.BuildURL("/cases", list.values())
+}
+
+// caseQuery is what the URL of the list of cases asks for.
+type caseQuery struct {
+	view.Query
+	district string
+	isMine   bool
+	// These are as they were typed.
+	dates     engine.DateFilters
+	at, limit string
+}
+
+// listParam is a parameter of the list of cases. One of text, names and flag points to its field.
+type listParam struct {
+	name  string
+	text  *string
+	names *[]string // the URL separates them by commas
+	flag  *bool
+	// label describes the filter, with %s for the value of any but a flag.
+	label i18n.Msg
+	// narrows are the parameters of which this one needs one to mean anything.
+	narrows []string
+}
+
+// params returns the parameters of the list's URL. To find a bad one, explainListError adds them to a trial query in
+// this order, so a parameter must come after those that it needs.
+func (q *caseQuery) params() []listParam {
+	present := []listParam{
+		{name: "district", text: &q.district, label: "District: %s"},
+		{name: "at", text: &q.at, label: "As of %s"},
+		{name: "q", text: &q.Text, label: "Search: %s"},
+		{name: "mine", flag: &q.isMine, label: "My work"},
+
+		{name: "procedure", text: &q.Procedure, label: "Procedure: %s"},
+		{name: "state", text: &q.State, label: "Step: %s"},
+		{name: "unit", text: &q.Unit, label: "Unit: %s"},
+		{name: "officer", text: &q.Officer, label: "Officer: %s"},
+		{name: "states", names: &q.Report.States, label: "Steps: %s"},
+		{name: "unassigned", flag: &q.Report.Unassigned, label: "Without an officer"},
+		{name: "outcome", text: &q.Outcome, label: "Outcome: %s"},
+		{name: "promise", text: (*string)(&q.Report.FirstPromise), label: "First promise: %s"},
+		{name: "waits_for", text: (*string)(&q.Report.WaitsFor), label: "Waits for: %s"},
+		{name: "other_waits", flag: &q.Report.OtherWaits, label: "Waiting for an applicant, a date or a request"},
+		{name: "agency", text: &q.Report.Agency, label: "Another office: %s"},
+		{name: "task", text: &q.Task, label: "Task of a program: %s"},
+		{name: "taken_in_by", text: &q.Report.TakenInBy, label: "Received by the desk of %s"},
+
+		{name: "pending", flag: &q.Report.Pending, label: "filter::Pending"},
+		{name: "result_overdue", flag: &q.ResultOverdue, label: "filter::Overdue"},
+		{name: "step_late", flag: &q.Report.StepLate, label: "filter::Step late"},
+		{name: "overdue", flag: &q.AnyOverdue, label: "Overdue or step late"},
+		{name: "suspended", flag: &q.Suspended, label: "filter::Suspended"},
+		{name: "open", flag: &q.Open, label: "filter::Open"},
+		{name: "ended", flag: &q.Ended, label: "filter::Ended"},
+		{name: "circulating", flag: &q.Report.Circulating, label: "Cases in a loop"},
+		{name: "follow_up", flag: &q.Report.FollowUp, label: "Open cases whose unanswered findings go to you"},
+	}
+	return slices.Concat(present, q.periodParams(), q.dateAndPageParams())
+}
+
+// periodParams returns the parameters that select the cases of a period, and those that narrow them.
+func (q *caseQuery) periodParams() []listParam {
+	return []listParam{
+		{name: "received_in", text: (*string)(&q.Report.ReceivedIn), label: "Received in %s"},
+		{name: "pending_after", text: (*string)(&q.Report.PendingAfter), label: "Pending at the end of %s"},
+		{
+			name: "was_overdue", flag: &q.Report.WasOverdue, label: "Overdue at that time",
+			narrows: []string{"pending_after"},
+		},
+		{name: "missed_in", text: (*string)(&q.Report.MissedIn), label: "Became late in %s"},
+		{name: "on_time_in", text: (*string)(&q.Report.OnTimeIn), label: "On time in %s"},
+		{name: "passed_in", text: (*string)(&q.Report.PassedIn), label: "Received in %s, and passed round"},
+		{name: "explained", flag: &q.Report.Explained, label: "With accepted answers", narrows: []string{"passed_in"}},
+
+		{name: "excess_in", text: (*string)(&q.Report.ExcessIn), label: "Took longer than allowed in %s"},
+		{
+			name: "charged", text: &q.Report.Charged, label: "Counted for: %s",
+			narrows: []string{"excess_in", "received_in", "on_time_in", "missed_in", "passed_in"},
+		},
+		{name: "worked_in", text: (*string)(&q.Report.WorkedIn), label: "Worked on in %s"},
+		{name: "worker", text: &q.Report.Worker, label: "Worked on by %s", narrows: []string{"worked_in"}},
+		{
+			name: "step", text: &q.Report.Step, label: "In the step: %s",
+			narrows: []string{"excess_in", "worked_in"},
+		},
+
+		{name: "measured_in", text: (*string)(&q.Report.MeasuredIn), label: "On the process map of %s"},
+		{name: "moved_from", text: &q.Report.From, label: "Moved from: %s", narrows: []string{"measured_in"}},
+		{name: "moved_to", text: &q.Report.To, label: "Moved to: %s", narrows: []string{"measured_in"}},
+		{
+			name: "sent_back", flag: &q.Report.SentBack, label: "filter::Sent back",
+			narrows: []string{"measured_in", "worked_in"},
+		},
+
+		{name: "found_in", text: (*string)(&q.Report.FoundIn), label: "Findings of %s"},
+		{name: "family", text: &q.Report.Family, label: "Kind of finding: %s", narrows: []string{"found_in"}},
+		{name: "unanswered", flag: &q.Report.Unanswered, label: "filter::Unanswered", narrows: []string{"found_in"}},
+	}
+}
+
+// dateAndPageParams returns the parameters that bound the dates of a case, and those that choose a page.
+func (q *caseQuery) dateAndPageParams() []listParam {
+	return []listParam{
+		{name: "due_from", text: &q.dates.DueFrom, label: "Due from %s"},
+		{name: "due_to", text: &q.dates.DueUntil, label: "Due up to %s"},
+		{name: "opened_from", text: &q.dates.OpenedFrom, label: "Opened from %s"},
+		{name: "opened_to", text: &q.dates.OpenedUntil, label: "Opened up to %s"},
+		{name: "changed_from", text: &q.dates.ChangedFrom, label: "Last changed from %s"},
+		{name: "changed_to", text: &q.dates.ChangedUntil, label: "Last changed up to %s"},
+
+		{name: "order", text: (*string)(&q.Order), label: "Order: %s"},
+		{name: "limit", text: &q.limit, label: "%s on a page"},
+		{name: "after", text: &q.After, label: "Page: %s"},
+	}
+}
+
+// value returns the parameter as a URL has it, or "" if it is not set.
+func (p listParam) value() string {
+	switch {
+	case p.text != nil:
+		return *p.text
+	case p.names != nil:
+		return strings.Join(*p.names, ",")
+	case *p.flag:
+		return "true"
+	}
+	return ""
+}
+
+// set reads the values that a URL has for the parameter. A flag is also set by its name alone.
+func (p listParam) set(values []string) (err error) {
+	if len(values) > 1 {
+		return ui.BadRequest(nil, "the filter «%s» is given more than once", p.name)
+	}
+
+	value := strings.TrimSpace(values[0])
+	switch {
+	case p.text != nil:
+		*p.text = value
+	case p.names != nil:
+		*p.names = strings.FieldsFunc(value, func(r rune) bool { return r == ',' })
+	case value == "":
+		*p.flag = true
+	default:
+		if *p.flag, err = strconv.ParseBool(value); err != nil {
+			return ui.BadRequest(err, "the filter «%s» must be true or false", p.name)
+		}
+	}
+	return nil
+}
+
+// values returns the parameters that are set.
+func (q *caseQuery) values() url.Values {
+	values := url.Values{}
+	for _, param := range q.params() {
+		if value := param.value(); value != "" {
+			values.Set(param.name, value)
+		}
+	}
+	return values
+}
+
+// parseCaseQuery reads the parameters of a list. If some are unknown or malformed, it returns the others, with the name
+// and the error of the last such parameter.
+func parseCaseQuery(values url.Values) (q caseQuery, badName string, err error) {
+	params := q.params()
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		paramErr := ui.BadRequest(nil, "there is no filter «%s»", name)
+		if i := slices.IndexFunc(params, func(p listParam) bool { return p.name == name }); i >= 0 {
+			paramErr = params[i].set(values[name])
+		}
+
+		if paramErr != nil {
+			badName = name
+			err = paramErr
+		}
+	}
+	return q, badName, err
+}
+
+// selectsOpenCases reports whether the query has a filter that finds work, and so only open cases.
+func (q *caseQuery) selectsOpenCases() bool {
+	isLate := q.AnyOverdue || q.ResultOverdue || q.Report.StepLate
+	needsHead := q.Report.Circulating || q.Report.FollowUp
+	isUnfinished := q.Open || q.Report.Pending || q.Suspended
+	return isUnfinished || q.isMine || isLate || needsHead
+}
+
+// isPlainSearch reports whether the query is the first page of a search without any filter but a district.
+func (q *caseQuery) isPlainSearch() bool { return q.Text != "" && q.hasOnly("q", "district") }
+
+// isWorkloadOfOfficer reports whether the query names an officer, and selects all their cases. A list of the pending
+// ones does not, because it omits those that wait.
+func (q *caseQuery) isWorkloadOfOfficer() bool {
+	return q.Officer != "" && q.hasOnly("officer", "district", "open", "order", "limit", "after")
+}
+
+// hasOnly reports whether no parameter is set but some of the named ones.
+func (q *caseQuery) hasOnly(names ...string) bool {
+	others := q.values()
+	for _, name := range names {
+		others.Del(name)
+	}
+	return len(others) == 0
+}
+
+// hasPeriod reports whether the query selects the cases that count in a period.
+func (q *caseQuery) hasPeriod() bool {
+	return slices.ContainsFunc(q.periodParams(), func(p listParam) bool { return p.value() != "" })
+}
+
+// order returns the order of the list. Unless the URL names one, work begins with the most urgent case, a period with
+// the latest change, and any other list with the newest case.
+func (q *caseQuery) order() view.Order {
+	switch {
+	case q.Order != "":
+		return q.Order
+	case q.selectsOpenCases():
+		return view.ByUrgency
+	case q.hasPeriod():
+		return "-" + view.ByChange
+	}
+	return "-" + view.ByOpening
+}
+
+// sortsPagesByUrgency reports whether each page is sorted again, by itself. A search is, unless the URL names an order:
+// its first page has the newest cases, and among them the open ones are the likeliest to be meant.
+func (q *caseQuery) sortsPagesByUrgency() bool { return q.Text != "" && q.Order == "" }

@@ -1,0 +1,198 @@
+package caselist
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Row is a case in any list. Its columns are time, case, duty, holder and action.
+type Row struct {
+	Anchor   string
+	Checkbox *RowCheckbox // nil if the case cannot be selected
+
+	Left string // the time that is left, or by which a limit was missed
+	Tone string // the class that colours Left, or ""
+	Due  string // the applicant's due date
+
+	URL, Number      string
+	Applicant, Title string
+	Phone, Dial      string // as it was entered, and the digits to call
+	Excess           string // how much and whose, in a list by excess
+	Shares           string // whose time it was, in a list of missed due dates or of cases that were overdue
+
+	Duty     string
+	StepLeft RowTag // the time that is left for the duty, if that ends before the applicant's due date
+	Tags     []RowTag
+	Draft    []ui.DocumentLink // the files to read before signing
+	Findings []view.Finding    // those for which the case is listed
+	Remark   string            // what happened last, or what else the user should know
+	IsNew    bool              // somebody else has acted since the user last saw the list
+	Delivery string            // how a decision is to reach the applicant
+	Fee      string            // what it costs
+	FeePaid  string
+	Doubt    string
+	Refusal  string // why an action on the case was refused
+
+	Holder     string
+	HolderNote string // the holder's unit, or how they came to hold the case
+
+	Move, Second *ui.MoveButton  // the usual move, and what else is often done
+	ExtrasURL    string          // opens the optional inputs of Move
+	Form         *forms.MoveForm // is shown under the row, in place of its buttons
+}
+
+// RowTag is a short label beside the duty.
+type RowTag struct{ Text, Tone string }
+
+// RowCheckbox selects a case for a bulk action.
+type RowCheckbox struct {
+	Value     string // a selectedCase of package casework
+	Offers    string // for the script: a JSON object of the case's actions, with the titles that its procedure gives them
+	IsChecked bool
+}
+
+// urgencyTones maps an urgency to the class that colours it.
+var urgencyTones = map[view.Urgency]string{view.Overdue: "danger", view.StepLate: "warning", view.DueToday: "warning"}
+
+// NewRow returns the row of a case, without a check box or an action. Times follow the calendar of the case's
+// own district.
+func NewRow(req *ui.Request, listed *view.ListedCase) Row {
+	cal := cmp.Or(listed.Calendar, req.Cal) // the engine's lists always set Calendar, so the fallback is a precaution
+	standing := listed.Standing(cal, req.Now)
+	row := Row{
+		Anchor:    listed.Number,
+		Left:      standing.Headline.In(req.Lang),
+		Tone:      urgencyTones[standing.Urgency],
+		Due:       standing.Due.In(req.Lang),
+		URL:       ui.CaseURL(listed.Number),
+		Number:    ui.ShortNumber(listed.Number),
+		Applicant: listed.Applicant,
+		Title:     listed.Heading(),
+		Duty:      cmp.Or(ui.Deref(listed.Duty), listed.StateTitle),
+		Doubt:     listed.Doubt,
+		Remark:    listed.Arrival,
+	}
+	row.Holder, row.HolderNote = describeRowHolder(req, &listed.Case)
+
+	// A countdown above the applicant's due date is read as the time until that date. So a step's own countdown stands
+	// with its duty, and the column of times gets the one that the case would have without it.
+	if countsDownToStep(&listed.Case, req.Now) {
+		row.StepLeft = RowTag{row.Left, row.Tone}
+
+		withoutStep := view.Case{EarliestDue: listed.ResultDue, ResultDue: listed.ResultDue}
+		result := withoutStep.Standing(cal, req.Now)
+		row.Left = result.Headline.In(req.Lang)
+		row.Tone = urgencyTones[result.Urgency]
+	}
+
+	// Standing has no headline for a case that has ended, which would leave the column blank.
+	if listed.Outcome != nil {
+		row.Left = view.Capitalise(req.Say("ended"))
+	}
+	// A settled case has no due date left to show once its timer has stopped.
+	if listed.Settled != nil && listed.ResultDue == nil {
+		row.Due = req.Say("Settled on %s", cal.Zone().Format(*listed.Settled, "{date}"))
+	}
+	if ui.Deref(listed.Outcome) == string(procedure.Transferred) { // the applicant is still waiting, elsewhere
+		row.Left = view.Capitalise(req.Say("transferred"))
+		row.Due = req.Say("Transferred on %s", cal.Zone().Format(*listed.Ended, "{date}"))
+	}
+	// MissedOn is set only in a list of missed due dates. The case may since have ended, or got another due date.
+	if listed.MissedOn != 0 {
+		row.Due = req.Say("Late: it was due on %s", cal.Zone().Format(cal.Midnight(listed.MissedOn), "{date}"))
+	}
+
+	if listed.Queue == view.QueueResults && listed.Settled != nil {
+		describeHandOver(req, &row, &listed.Ending)
+	}
+	if listed.AskingOffice != "" { // the case is a request from that office
+		row.Tags = append(row.Tags, RowTag{Text: req.Say("Asked by %s", listed.AskingOffice)})
+	}
+	if listed.HasObjected { // the office that is asked objected in an earlier round, and that objection stands
+		row.Tags = append(row.Tags, RowTag{req.Say("Agreeing lifts the earlier objection"), "warning"})
+	}
+	// Return is set if the latest action sent the case back, and counts the returns between those two units.
+	if returns := ui.Deref(listed.Latest.Handover).Return; returns > 0 {
+		row.Tags = append(row.Tags, RowTag{req.Say("Sent back %d {time|times}", returns), "warning"})
+	}
+
+	if req.IsElsewhere(listed.District) { // a list can mix districts, and the user's own goes without saying
+		row.Title += " (" + listed.DistrictTitle + ")"
+	}
+	return row
+}
+
+// countsDownToStep reports whether the headline of a case's standing is the time until a deadline that comes before the
+// applicant's due date. That of a case which has ended, is suspended or has missed a limit is no countdown.
+func countsDownToStep(c *view.Case, now time.Time) bool {
+	deadline := c.Deadline(now)
+	hasMissedLimit := c.AnyOverdue || deadline.Before(now)
+	if c.Outcome != nil || c.Suspended || hasMissedLimit {
+		return false
+	}
+	return deadline.Before(ui.Deref(c.ResultDue))
+}
+
+// describeRowHolder returns the two lines of the holder column.
+func describeRowHolder(req *ui.Request, c *view.Case) (name, note string) {
+	holder := c.Holder
+	if holder == nil { // as for a case that has ended
+		return "", ""
+	}
+
+	unit := cmp.Or(holder.UnitTitle, holder.Unit)
+	// An officer of another district may have the same id.
+	isUser := ui.Deref(holder.Officer) == req.User.Officer && !req.IsElsewhere(c.District)
+
+	switch {
+	case c.AtOffice() != nil:
+		return holder.Office.Label, DescribeDesk(req, holder)
+	case isUser && holder.Returned:
+		return req.Say("Me"), req.Say("returned to me")
+	case isUser:
+		return req.Say("Me"), ""
+	case holder.Returned:
+		return holder.OfficerLabel(), req.Say("%s, returned to them", unit)
+	case holder.OfficerLabel() != "":
+		return holder.OfficerLabel(), unit
+	case c.WaitsFor != nil: // it waits for somebody else
+		return unit, ""
+	}
+	return unit, req.Say("not claimed")
+}
+
+// describeHandOver says in a row how the decision is to reach the applicant, and what it costs.
+func describeHandOver(req *ui.Request, row *Row, ending *view.Ending) {
+	switch {
+	case ending.ResultBy == "": // the user may not read it
+	case ending.IsOnline && req.IsInternal: // the applicant can get it only through a portal that calls the API
+		row.Delivery = req.Say("The result is online, but this server has no public address: tell the applicant")
+	case ending.IsOnline:
+		row.Delivery = req.Say("The result is online")
+	case ending.ResultBy == procedure.ResultOnline:
+		row.Delivery = req.Say("Wanted online: attach the file, or hand over at the desk")
+	case ending.ResultBy != procedure.ResultByPost:
+		row.Delivery = req.Say("Hand over at the desk")
+	case ending.Address == "":
+		row.Delivery = req.Say("Send by post: ask for the address")
+	default:
+		row.Delivery = req.Say("Send by post to %s", ending.Address)
+	}
+
+	row.Fee = ending.Fee
+	row.FeePaid = ending.FeePaid
+}
+
+// DescribeDesk says what the holder does for a case that is at another office.
+func DescribeDesk(req *ui.Request, holder *view.Holder) string {
+	desk := cmp.Or(holder.OfficerLabel(), holder.UnitTitle)
+	if holder.Office.Request == nil {
+		return req.Say("%s records its answer", desk)
+	}
+	return req.Say("%s follows up", desk)
+}

@@ -1,0 +1,205 @@
+package casework
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/webui/internal/caselist"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// caseFact is one of the facts at the top of a case's page.
+type caseFact struct {
+	Label, Value string
+	Tone         string // the class that colours Value
+	Warning      string // stands before Note
+	Note         string
+	HasProof     bool // the journal shows how it is calculated
+}
+
+// caseFacts returns the holder, the duty and the due date of an open case, or how a case ended.
+func caseFacts(req *ui.Request, c *view.CaseDetail) []caseFact {
+	if c.Ended == nil {
+		return []caseFact{holderFact(req, c), dutyFact(req, c), dueFact(req, c)}
+	}
+
+	ended := view.LongTime(c.Calendar, *c.Ended).In(req.Lang)
+	outcome := caseFact{
+		Label: req.Say("of_case::Status"),
+		Value: view.Capitalise(c.StateTitle),
+		Note:  view.Capitalise(ended),
+	}
+	if c.HandedOver != nil {
+		outcome.Note = req.Say("Handed over at %s", ended)
+	}
+
+	facts := []caseFact{outcome}
+	if to := c.TransferredTo; to != nil {
+		number := cmp.Or(to.Number, req.Say("Its number is not known yet; reload this page in a moment."))
+		facts = append(facts, caseFact{Label: req.Say("Transferred to"), Value: to.DistrictTitle, Note: number})
+	}
+
+	// A case that ended with no decision, and with no result to compare with its due date, shows no due date.
+	if c.Decided == nil && c.Timeline.ResultText == "" {
+		return facts
+	}
+	return append(facts, dueFact(req, c))
+}
+
+// holderFact names the other office at which a case is, or else the officer who holds it, or else the unit.
+func holderFact(req *ui.Request, c *view.CaseDetail) caseFact {
+	holder := ui.Deref(c.Holder)
+	if c.AtOffice() != nil {
+		return caseFact{
+			Label: req.Say("Who holds it"),
+			Value: holder.Office.Label,
+			Note:  caselist.DescribeDesk(req, &holder),
+		}
+	}
+
+	fact := caseFact{Label: req.Say("Who holds it"), Value: holder.OfficerLabel(), Note: holder.UnitTitle}
+
+	if fact.Value == "" {
+		fact.Value = holder.UnitTitle
+		fact.Note = ""
+		if c.WaitsFor == nil {
+			fact.Note = view.Capitalise(req.Say("not claimed"))
+		}
+	}
+	return fact
+}
+
+// placeOf names the other office at which a case is, or, if that is nil, the unit that holds it.
+func placeOf(office *view.Office, holder *view.Holder) string {
+	if office != nil {
+		return office.Label
+	}
+	return holder.UnitTitle
+}
+
+// dutyFact says what the holder must do, and how the time limit of that step stands. For a suspended case it gives the
+// status instead.
+func dutyFact(req *ui.Request, detail *view.CaseDetail) caseFact {
+	wait := view.Capitalise(ui.Deref(detail.Wait))
+	if detail.Suspended {
+		return caseFact{Label: req.Say("of_case::Status"), Value: req.Say("of_case::Suspended"), Note: wait}
+	}
+
+	fact := caseFact{Label: dutyLabel(req, detail), Value: view.Capitalise(ui.Deref(detail.Duty)), Note: wait}
+	due := stepDeadline(detail)
+	if due.IsZero() { // the step has no date of its own, and dueFact shows the applicant's
+		return fact
+	}
+
+	// The date replaces the note. Wait explains why a step has no due date, so it is empty here unless the date is that
+	// of a timer.
+	now := detail.AsOf.At
+	date := view.LongDue(detail.Calendar, due, now)
+	if !due.Before(now) {
+		fact.Note = req.Say("This step: %s, until %s", view.TimeLeft(detail.Calendar, due, now), date)
+		if detail.WaitsFor != nil { // a wait may last months, and is nobody's working time
+			fact.Note = req.Say("Waiting until %s", date)
+		}
+		return fact
+	}
+
+	fact.Note = req.Say("It was due at %s", date)
+	if detail.LateStepNote != "" {
+		fact.Note += "; " + detail.LateStepNote
+	}
+	switch {
+	case detail.IsStepLate():
+		fact.Warning = detail.Standing(detail.Calendar, now).Headline.In(req.Lang)
+	case detail.HasReachedDate(now): // the case waited for this date, so nothing was missed
+		fact.Note = req.Say("Waiting period ended")
+	case detail.WaitsFor != nil: // the time that ran out was not the holder's
+		fact.Warning = req.Say("Time is up")
+	default: // the result may be overdue too; dueFact shows that headline
+		fact.Warning = view.Capitalise(req.Say("step late"))
+	}
+	return fact
+}
+
+// stepDeadline returns the date that the holder works to apart from the applicant's due date, or the zero time.
+func stepDeadline(c *view.CaseDetail) time.Time {
+	due := c.DueAt(c.AsOf.At)
+	if due.Equal(ui.Deref(c.ResultDue)) {
+		return ui.Deref(c.StepDue)
+	}
+	return due
+}
+
+// dutyLabel says whether the holder must act, or for whom the case waits.
+func dutyLabel(req *ui.Request, c *view.CaseDetail) string {
+	if c.WaitsFor == nil || c.HasReachedDate(c.AsOf.At) {
+		return req.Say("What must be done")
+	}
+
+	switch procedure.WaitsFor(*c.WaitsFor) {
+	case procedure.WaitsForApplicant:
+		return req.Say("Waiting for the applicant")
+	case procedure.WaitsForDate:
+		return req.Say("Waiting for a date")
+	case procedure.WaitsForProgram:
+		return req.Say("Waiting for a program")
+	}
+	return req.Say("Waiting for another office")
+}
+
+// dueFact says how a case stands against the due date of its result or, for a child case, of the request. A case is
+// settled once no office owes work on it, and the fact then says how early or late the result was, if that is known.
+func dueFact(req *ui.Request, c *view.CaseDetail) caseFact {
+	now := c.AsOf.At
+	fact := caseFact{Label: req.Say("The applicant's due date"), HasProof: len(c.Dues) > 0}
+	if c.Parent != nil {
+		fact.Label = req.Say("The request's due date")
+	}
+
+	switch {
+	case c.Settled != nil:
+		fact.Value = view.Capitalise(cmp.Or(c.Timeline.ResultText, req.Say("No due date")))
+		fact.Note = describeReadiness(req, c)
+	case c.ResultDue != nil:
+		fact.Value = view.Capitalise(view.TimeLeft(c.Calendar, *c.ResultDue, now).In(req.Lang))
+		fact.Note = view.Capitalise(view.LongDue(c.Calendar, *c.ResultDue, now).In(req.Lang))
+	case hasPausedTimer(c):
+		fact.Value = view.Capitalise(req.Say("paused"))
+	case c.FirstPromise != nil && len(c.Trail) > 0: // no timer runs here, but the applicant has been given a date
+		fact.Label = req.Say("First promise")
+		fact.HasProof = false // the earlier case has it
+		fact.Value = view.Capitalise(view.LongDue(c.Calendar, c.FirstPromise.Due, now).In(req.Lang))
+	default:
+		fact.Value = req.Say("No due date")
+	}
+	if c.Promised != nil {
+		promised := view.LongDue(c.Calendar, *c.Promised, now).In(req.Lang)
+		fact.Note = req.Say("%s; promised for %s", cmp.Or(fact.Note, fact.Value), promised)
+	}
+
+	// If the case is overdue, the value says by how much. A late step is for dutyFact.
+	if c.Standing(c.Calendar, now).Urgency == view.Overdue {
+		fact.Value = render.OverdueBy(c).In(req.Lang)
+		fact.Tone = "danger"
+	}
+	return fact
+}
+
+// describeReadiness says when the result of a settled case was ready, or returns "" if the case ended at that time.
+func describeReadiness(req *ui.Request, c *view.CaseDetail) string {
+	at := view.LongTime(c.Calendar, *c.Settled)
+	switch {
+	case c.Settled.Equal(ui.Deref(c.Ended)):
+		return ""
+	case c.Ending.IsRefusal:
+		return req.Say("The refusal was ready at %s", at)
+	}
+	return req.Say("The result was ready at %s", at)
+}
+
+func hasPausedTimer(c *view.CaseDetail) bool {
+	return slices.ContainsFunc(c.Timers, func(timer view.Timer) bool { return timer.Paused && !timer.IsPeriod })
+}

@@ -1,0 +1,454 @@
+package editor
+
+import (
+	"bytes"
+	"cmp"
+	"compress/flate"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/webui/internal/catalogue"
+	"github.com/motcua/motcua/adapters/webui/internal/forms"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// editorPage shows a procedure being edited, as a table or as its file, with the linter's faults and
+// its map. The server keeps no state: the file travels in the form or the URL.
+type editorPage struct {
+	ui.Layout
+	editorState
+	Table            *editorTable // nil if the file is shown
+	CanShowTable     bool
+	Lines            []int // line numbers
+	Faults           []faultLine
+	Errors, Warnings int
+	Preview          *draftPreview // nil while there are errors
+	Since            *sinceLast    // nil while there are errors, and for a first version
+	Notice           *ui.Banner
+	CanPublish       bool
+	Confirming       bool          // Notice asks for confirmation before publishing
+	Templates        []view.Choice // the published procedures that can be copied
+	From             string        // the one that was copied
+}
+
+// draftPreview shows a draft that compiles.
+type draftPreview struct {
+	Name   string
+	Within string // the overall time limit, if there is exactly one
+	Dated  bool   // that limit is a date field of the case, and Within is its title
+	Steps  int    // the number of steps on the main path
+	Map    catalogue.DrawnMap
+}
+
+func newDraftPreview(req *ui.Request, draft *view.Procedure) *draftPreview {
+	preview := &draftPreview{
+		Name:  draft.Title.In(req.Lang),
+		Steps: len(procedure.NewPaths(draft.Machine, draft.Definition)[0].Steps),
+		Map:   catalogue.DrawMap(draft, render.MapOptions{Lang: req.Lang}),
+	}
+	preview.Within, preview.Dated = catalogue.DescribeOverallLimit(req, draft)
+	preview.Map.IsNarrow = true
+	return preview
+}
+
+// sinceLast compares a draft with the version that most districts run.
+type sinceLast struct {
+	Version int
+	Changes []render.Difference
+}
+
+// editorState is the state that the editor and the trial run pass to each other.
+type editorState struct {
+	Text  string
+	View  string   // fileView, or else the table if the file fits one
+	Steps []string // the steps of the trial run so far
+}
+
+const fileView = "file"
+
+// newEditorState returns the state for f, with the view and the steps of the submitted form.
+func newEditorState(req *ui.Request, f source.File) editorState {
+	form := req.R.PostForm
+	return editorState{string(f.Text), cmp.Or(form.Get("show"), form.Get("view")), form["step"]}
+}
+
+// faultLine is a linter fault at a position in the file.
+type faultLine struct {
+	Line, Col   int
+	Code, Path  string
+	Cause       string
+	Message     string
+	Warning     bool
+	Cell, Place string // the id and the name of its cell in the table, if it has one
+}
+
+// The initial name of a new procedure, in Viet Nam and abroad.
+const placeholderName, plainPlaceholderName = "thu-tuc-moi", "new-procedure"
+
+// editedFile returns the file being edited: the submitted text with the changes of its table, or
+// a copy of a published procedure (?from) as its next version, or a skeleton.
+// It unpacks a form in the URL into req.r.PostForm.
+func editedFile(req *ui.Request) (source.File, error) {
+	query := req.R.URL.Query()
+	var err error
+	switch {
+	case req.R.Method == http.MethodPost:
+		err = forms.Parse(req)
+	case query.Has(formParam):
+		req.R.PostForm, err = unpackForm(query.Get(formParam))
+	case query.Get("from") != "":
+		version, _ := strconv.Atoi(query.Get("version")) // 0, as when it is missing, means the one most districts run
+		return nextVersion(req, query.Get("from"), version)
+	// The usual skeleton is written for Viet Nam, so a user abroad who does not read Vietnamese gets the plain one.
+	case req.Lang.Known() != i18n.VI && !req.Cal.Zone().IsVietnam():
+		return newProcedureFile(procedures.PlainSkeleton(plainPlaceholderName)), nil
+	default:
+		return newProcedureFile(procedures.Skeleton(placeholderName, req.Lang)), nil
+	}
+	if err != nil {
+		return source.File{}, err
+	}
+
+	if err := applyCells(req, req.R.PostForm); err != nil {
+		return source.File{}, err
+	}
+	return newProcedureFile([]byte(req.R.PostForm.Get("text"))), nil
+}
+
+// nextVersion returns a copy of a published version, with the first number that is free.
+func nextVersion(req *ui.Request, name string, version int) (source.File, error) {
+	copied, err := catalogue.VersionOrUsual(req, name, version)
+	if err != nil {
+		return source.File{}, err
+	}
+	text, err := renumbered(req, name, copied.File)
+	if err != nil {
+		return source.File{}, err
+	}
+	return newProcedureFile(text), nil
+}
+
+// renumbered returns the file of a published procedure with the first version number that is free.
+func renumbered(req *ui.Request, name string, text []byte) ([]byte, error) {
+	last, err := req.Client.Procedure(req.Ctx(), name, 0)
+	if err != nil {
+		return nil, err
+	}
+	return versionLine.ReplaceAll(text, fmt.Appendf(nil, "version: %d", last.Version+1)), nil
+}
+
+var versionLine = regexp.MustCompile(`(?m)^version: *\d+`)
+
+// newProcedureFile returns a file named after the procedure that its text declares.
+func newProcedureFile(text []byte) source.File {
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")) // browsers submit CRLF
+	d, _, _ := source.Parse("", text)
+	return source.File{Name: cmp.Or(d.Name, placeholderName) + ".yaml", Text: text}
+}
+
+// formParam is the query parameter that carries a packed form.
+const formParam = "form"
+
+// maxURLLength is a length that all browsers and proxies accept.
+const maxURLLength = 7000
+
+// redirectToGet redirects a POST to a URL that contains the whole form, so that the page
+// can be bookmarked and Back does not ask to resubmit. It reports false, without
+// responding, for other methods and for a form too long for a URL.
+func redirectToGet(req *ui.Request) bool {
+	if req.R.Method != http.MethodPost {
+		return false
+	}
+	to := packedURL(req.R.URL.Path, req.R.PostForm)
+	if len(to) > maxURLLength {
+		return false
+	}
+
+	http.Redirect(req.W, req.R, to, http.StatusSeeOther)
+	return true
+}
+
+func packedURL(path string, form url.Values) string {
+	return ui.BuildURL(path, url.Values{formParam: {packForm(form)}})
+}
+
+// packForm compresses a form for use in a URL.
+func packForm(form url.Values) string {
+	var packed strings.Builder
+	encoder := base64.NewEncoder(base64.RawURLEncoding, &packed)
+	compressor, _ := flate.NewWriter(encoder, flate.BestCompression) // fails only for an invalid level
+
+	// Writes to a Builder cannot fail.
+	_ = json.NewEncoder(compressor).Encode(form)
+	_ = compressor.Close()
+	_ = encoder.Close()
+	return packed.String()
+}
+
+func unpackForm(s string) (form url.Values, err error) {
+	decompressor := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
+	if err = json.NewDecoder(io.LimitReader(decompressor, forms.MaxTextBytes)).Decode(&form); err != nil {
+		err = ui.BadRequest(err, "this address is incomplete; copy the whole address again")
+	}
+	return form, err
+}
+
+// Show shows the editor with the file that the request names or carries.
+func Show(req *ui.Request) error {
+	file, err := editedFile(req)
+	if err != nil {
+		return err
+	}
+	if redirectToGet(req) {
+		return nil
+	}
+	return renderEditor(req, file, nil)
+}
+
+// CheckFile renders the editor without redirecting. The script calls it while the user
+// types, and a form that was withheld comes back through it.
+func CheckFile(req *ui.Request) error {
+	f, err := editedFile(req)
+	if err != nil {
+		return err
+	}
+	return renderEditor(req, f, nil)
+}
+
+// renderEditor renders the editor with the faults in found or, if there are none, with those of the linter.
+// A notice that is not an error asks for the confirmation to publish.
+func renderEditor(req *ui.Request, file source.File, notice *ui.Banner, found ...source.Fault) error {
+	lint, err := admin.For(req.Client).Lint(req.Ctx(), file)
+	if err != nil {
+		return err
+	}
+
+	page := editorPage{
+		Layout:      req.NewLayout(req.Say("Write a procedure"), "/editor"),
+		editorState: newEditorState(req, file),
+		From:        req.R.URL.Query().Get("from"),
+		Notice:      notice,
+		Confirming:  notice != nil && !notice.IsError,
+		CanPublish:  req.Can(auth.OpProcedurePublish, ""),
+	}
+	// A file with errors does not compile, so it has no map and cannot be compared.
+	if draft := lint.Files[0].Compiled; draft != nil {
+		page.Preview = newDraftPreview(req, draft)
+		if page.Since, err = compareWithLast(req, draft); err != nil {
+			return err
+		}
+	}
+
+	if len(found) > 0 {
+		lint = admin.NewLint(&source.Error{Faults: found})
+	}
+	page.addFaults(&lint, req.Lang)
+
+	// There is no table for a file that is not in the short form or whose YAML is faulty, among others. Such a file is
+	// shown as text, whichever view the user has chosen.
+	table := source.ReadTable(file.Text, req.Lang)
+	page.CanShowTable = table != nil
+	if page.CanShowTable && page.View != fileView {
+		addTable(req, &page, table)
+	} else {
+		page.View = fileView // so that a mended file does not turn into a table while somebody types
+		for i := range strings.Count(page.Text, "\n") + 1 {
+			page.Lines = append(page.Lines, i+1)
+		}
+	}
+
+	if page.Templates, err = publishedProcedures(req); err != nil {
+		return err
+	}
+
+	status := http.StatusOK
+	// The form was not executed, for example because its session had ended. The reason replaces any other notice.
+	if req.Withheld != nil {
+		status, page.Notice = req.Rejection(req.Withheld)
+	}
+	return req.Render(status, "editor/editor.html", page)
+}
+
+// addFaults adds the errors and warnings of the linter to the page.
+func (p *editorPage) addFaults(lint *admin.Lint, lang i18n.Lang) {
+	p.Errors = lint.Errors
+	p.Warnings = lint.Warnings
+
+	for _, file := range lint.Files {
+		for _, fault := range file.Faults {
+			p.Faults = append(p.Faults, faultLine{
+				Line:    fault.Line,
+				Col:     fault.Col,
+				Code:    fault.Code,
+				Cause:   fault.Cause,
+				Path:    fault.Path,
+				Message: ui.Sentence(fault.Text.In(lang)),
+				Warning: fault.Warning,
+			})
+		}
+	}
+}
+
+// compareWithLast compares a draft with the usual version of its procedure, or returns nil if no version is published.
+func compareWithLast(req *ui.Request, draft *view.Procedure) (*sinceLast, error) {
+	last, err := catalogue.VersionOrUsual(req, draft.Procedure, 0)
+	if errors.Is(err, engine.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	diff := render.NewProcedureDiff(last, *draft, req.Lang)
+	return &sinceLast{Version: last.Version, Changes: diff.Differences}, nil
+}
+
+// publishedProcedures returns the procedures that can be copied, sorted by title.
+func publishedProcedures(req *ui.Request) (list []view.Choice, err error) {
+	doc, err := req.Client.Procedures(req.Ctx())
+	if err != nil {
+		return nil, err
+	}
+	for name, v := range doc.Usual() {
+		list = append(list, view.Choice{Value: name, Title: v.Title})
+	}
+	return forms.SortedChoices(list), nil
+}
+
+// placeholders returns the skeleton, whose texts must be replaced.
+var placeholders = sync.OnceValue(func() *procedure.Definition {
+	return source.Read(procedures.Skeleton(placeholderName, i18n.VI)).Definition
+})
+
+func isPlaceholderTitle(title string) bool {
+	return title == placeholders().Title.VI || title == placeholders().Title.EN
+}
+
+// placeholderFaults reports a name, a title or a legal basis that is still a placeholder. The linter allows them, so
+// that an unfinished file can be tried, but they must not be published.
+func placeholderFaults(file source.File) (faults []source.Fault) {
+	draft, positions, _ := source.Parse(file.Name, file.Text) // PublishFile has checked that the file compiles
+	skeleton := placeholders()
+	plain := source.Read(procedures.PlainSkeleton(plainPlaceholderName)).Definition
+
+	// Besides the bases of the two skeletons, there is UnnamedDecision. The import of an annex writes it if the
+	// decision is not known, because a file without a legal basis does not compile.
+	isPlaceholderBasis := func(basis []string) bool {
+		return slices.Contains(basis, source.UnnamedDecision) ||
+			slices.Equal(basis, skeleton.Legal.Basis) ||
+			slices.Equal(basis, plain.Legal.Basis)
+	}
+	report := func(path string) {
+		position := positions.At(path)
+		faults = append(faults, source.Fault{
+			File:    file.Name,
+			Line:    position.Line,
+			Col:     position.Col,
+			Fault:   procedure.Fault{Path: path},
+			Message: i18n.T("this is still the template's placeholder; fill it in before you publish"),
+		})
+	}
+
+	if draft.Name == skeleton.Name || draft.Name == plain.Name {
+		report("procedure")
+	}
+	// A title in one language fills both sides, so the Vietnamese side also shows the placeholder of the plain
+	// skeleton.
+	if isPlaceholderTitle(draft.Title.VI) {
+		report("title")
+	}
+	if isPlaceholderBasis(draft.Legal.Basis) {
+		report("legal.basis")
+	}
+	for _, timer := range draft.Timers {
+		// A timer that a template has added is not in the file, so the author has no line there to correct.
+		_, isWritten := positions["clocks."+timer.Name]
+		if isWritten && isPlaceholderBasis(timer.Basis) {
+			report("clocks." + timer.Name + ".basis")
+		}
+	}
+	return faults
+}
+
+// PublishFile publishes the file to the shared catalogue after asking for confirmation, and leads
+// to the page that puts it in force.
+func PublishFile(req *ui.Request) error {
+	file, err := editedFile(req)
+	if err != nil {
+		return err
+	}
+	lint, err := admin.For(req.Client).Lint(req.Ctx(), file)
+	if err != nil {
+		return err
+	}
+
+	draft := lint.Files[0].Compiled
+	if draft == nil {
+		return renderEditor(req, file, nil) // the editor shows the errors
+	}
+	if faults := placeholderFaults(file); len(faults) > 0 {
+		return renderEditor(req, file, nil, faults...)
+	}
+	if !req.R.PostForm.Has("sure") {
+		question := req.Say(
+			"Publish “%s”, version %d, to every district? A published version cannot be changed. The next page asks from when and where it is in force.",
+			draft.Title.In(req.Lang), draft.Version)
+		return renderEditor(req, file, &ui.Banner{Text: question})
+	}
+
+	// Publish can find faults that Lint has not reported, such as a state without a status for the national portal.
+	_, err = admin.For(req.Client).Publish(req.Ctx(), file)
+	var sourceErr *source.Error
+	switch {
+	case errors.As(err, &sourceErr): // these faults have positions, so the editor can show them at their lines
+		return renderEditor(req, file, nil, sourceErr.Faults...)
+	case forms.IsRefusal(err) || errors.Is(err, engine.ErrDenied):
+		req.Withheld = err // an error page would lose the text
+		return renderEditor(req, file, nil)
+	case err != nil:
+		return err
+	}
+	return req.Redirect("/procedures/" + draft.Procedure + "/adopt?version=" + strconv.Itoa(draft.Version))
+}
+
+// DownloadFile returns the edited file as an attachment.
+func DownloadFile(req *ui.Request) error {
+	file, err := editedFile(req)
+	if err != nil {
+		return err
+	}
+
+	req.W.Header().Set("Content-Type", "application/yaml; charset=utf-8")
+	req.W.Header().Set("Content-Disposition", "attachment; filename*=UTF-8''"+url.PathEscape(file.Name))
+	_, _ = req.W.Write(file.Text) // a failed write means that the client has gone
+	return nil
+}
+
+// ForWriters restricts a page to those who may write procedures.
+func ForWriters(handler func(*ui.Request) error) func(*ui.Request) error {
+	return func(req *ui.Request) error {
+		if !req.MayWriteProcedures() {
+			return ui.ErrLeftToProvince
+		}
+		return handler(req)
+	}
+}

@@ -1,0 +1,85 @@
+package overview
+
+import (
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// districtCharts returns the charts of one district.
+func (b *overviewBuilder) districtCharts() []weekChart {
+	overdue := b.chart(b.Say("Overdue, of those pending"), "danger", func(w report.WeekCount) ui.Figure {
+		return b.workloadAfter(w).Overdue
+	})
+	overdue.Whole = b.workloadAfter(b.doc.InPeriod).Pending
+	overdue.Whole.Text = b.wholeOf(overdue.Whole.N)
+	overdue.Note = b.Say("chart::now")
+	if b.isOver(b.doc.Period) {
+		overdue.Note = b.Say("at the end of the period")
+	}
+
+	excess := b.chart(b.Say("officer::Excess"), "warning", func(w report.WeekCount) ui.Figure {
+		return b.excess(w.ExcessSeconds, view.Query{Report: view.ReportFilter{ExcessIn: w.Week}})
+	})
+	return []weekChart{b.receivedChart(), b.lateChart(), overdue, excess}
+}
+
+// provinceCharts returns the charts of several districts, whose weeks have neither workloads nor excess.
+func (b *overviewBuilder) provinceCharts() []weekChart {
+	onTime := b.chart(b.Say("On time"), "", func(w report.WeekCount) ui.Figure {
+		return b.count(w.OnTime, view.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})
+	})
+	return []weekChart{b.receivedChart(), onTime, b.lateChart()}
+}
+
+func (b *overviewBuilder) receivedChart() weekChart {
+	return b.chart(b.Say("chart::Received"), "", func(w report.WeekCount) ui.Figure {
+		return b.count(w.Received, view.Query{Report: view.ReportFilter{ReceivedIn: w.Week}})
+	})
+}
+
+func (b *overviewBuilder) lateChart() weekChart {
+	return b.chart(b.Say("Late"), "danger", func(w report.WeekCount) ui.Figure {
+		return b.count(w.Missed, view.Query{Report: view.ReportFilter{MissedIn: w.Week}})
+	})
+}
+
+// chart draws one amount of every week, below that of the period.
+func (b *overviewBuilder) chart(title, tone string, figureOf func(report.WeekCount) ui.Figure) weekChart {
+	var values []weekValue
+	for _, week := range b.doc.Weeks {
+		amount := figureOf(week)
+		values = append(values, weekValue{week: week.Week, amount: int64(amount.N), text: amount.Text, url: amount.URL})
+	}
+
+	chart := newWeekChart(b.Request, title, tone, b.doc.Period, values)
+	chart.Figure = figureOf(b.doc.InPeriod)
+	return chart
+}
+
+// isOver reports whether a well-formed period has ended.
+func (b *overviewBuilder) isOver(period view.Period) bool {
+	_, lastDay, _ := period.Dates()
+	return lastDay < b.doc.Zone.DateOf(b.doc.Until)
+}
+
+// workloadAfter links the workload of a period, which is that at its end or, if it is not over, that of now.
+func (b *overviewBuilder) workloadAfter(period report.WeekCount) workloadCells {
+	if !b.isOver(period.Week) {
+		return b.workload(period.Workload, view.Query{})
+	}
+	return workloadCells{
+		Pending: b.count(period.Pending, view.Query{Report: view.ReportFilter{PendingAfter: period.Week}}),
+		Overdue: b.count(period.ResultOverdue, view.Query{
+			Report: view.ReportFilter{PendingAfter: period.Week, WasOverdue: true},
+		}),
+	}
+}
+
+// wholeOf returns the end of "6 of 64", or "" where it would read "0 of 0".
+func (b *overviewBuilder) wholeOf(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return b.Say("whole::of %s", ui.GroupDigits(n, b.Lang))
+}

@@ -1,0 +1,245 @@
+package overview
+
+import (
+	"bytes"
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/adapters/webui/internal/caselist"
+	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/report"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// overviewPage is the overview of one district or of several, from which a weekly meeting is run.
+type overviewPage struct {
+	ui.Layout
+	Doc      *report.City
+	Dateline string
+	Periods  ui.PeriodMenu
+	ExcelURL string
+	IsEmpty  bool
+
+	Total       partyRow
+	Bottleneck  *bottleneckLine // nil if no step has excess
+	Charts      []weekChart
+	Table       PartyTable
+	Definitions []string
+
+	// Only the overview of one district has these.
+	MessageURL string
+	Message    string // for the group chat, if the URL asks for it
+	Overdue    []overdueRow
+	Findings   *findingsLine
+}
+
+// bottleneckLine names the step with the most excess in the period.
+type bottleneckLine struct {
+	Step, Procedure string
+	MapURL          string // "" unless the overview is of one district, which runs the procedure
+	Excess          ui.Figure
+
+	// Only the overview of several districts names the one with the most of that excess.
+	District, DistrictURL string
+	DistrictExcess        ui.Figure
+}
+
+// readOverview returns the overview of a district, or of all that the user may see for "".
+func readOverview(req *ui.Request, district string, q report.OverviewQuery) (report.City, error) {
+	doc, err := report.For(req.Client.InDistrict(district)).Overview(req.Ctx(), q)
+	req.Missing = doc.Missing
+	req.NoteDamaged(doc.Damaged)
+	return doc, err
+}
+
+// Show renders the overview of the district that the URL names, or else of all.
+func Show(req *ui.Request) error {
+	params := req.R.URL.Query()
+	doc, err := readOverview(req, params.Get("district"), report.OverviewQuery{
+		Period:   view.Period(params.Get("period")),
+		Urgent:   params.Has("message"), // only the message for the group needs the urgent cases
+		Findings: true,
+	})
+	if err != nil {
+		return err
+	}
+
+	builder := overviewBuilder{Request: req, doc: &doc}
+	if len(doc.Districts) != 1 {
+		return req.Render(http.StatusOK, "overview/overview.html", builder.provincePage())
+	}
+
+	builder.district, err = req.Client.InDistrict(doc.Districts[0].District).District(req.Ctx())
+	if err != nil {
+		return err
+	}
+	page, err := builder.districtPage()
+	if err != nil {
+		return err
+	}
+	if params.Has("message") {
+		page.Message = render.OverviewMessage(doc, req.Lang)
+	}
+	return req.Render(http.StatusOK, "overview/overview.html", page)
+}
+
+// Download sends the overview as an Excel workbook.
+func Download(req *ui.Request) error {
+	params := req.R.URL.Query()
+	query := report.OverviewQuery{Period: view.Period(params.Get("period")), Rows: true}
+	doc, err := readOverview(req, params.Get("district"), query)
+	if err != nil {
+		return err
+	}
+	var file bytes.Buffer
+	if err := render.Workbook(&file, doc, req.Lang); err != nil {
+		return err
+	}
+
+	req.W.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
+	req.W.Header().Set("Content-Disposition", `attachment; filename="`+req.Say("overview-")+string(doc.Period)+`.xlsx"`)
+	_, _ = req.W.Write(file.Bytes()) // a failed write means that the client has gone
+	return nil
+}
+
+// overviewBuilder turns an overview into the parts of its page.
+type overviewBuilder struct {
+	*ui.Request
+	doc      *report.City
+	district view.District // zero if the overview has several
+}
+
+// page returns what the overviews of one district and of several share. scope names the districts.
+func (b *overviewBuilder) page(scope string) overviewPage {
+	total := b.doc.Total()
+	first, last, _ := b.doc.Period.Dates() // Overview has checked it
+	zone := b.doc.Zone
+	page := overviewPage{
+		Layout: b.NewLayout(b.Say("Overview"), "/city"),
+		Doc:    b.doc,
+		Dateline: b.Say("%s · %s to %s · as of %s",
+			scope, zone.FormatDate(first), zone.FormatDate(last), view.FormatTime(b.doc.Until, zone)),
+		Periods:  b.NewPeriodMenu(b.doc.Period),
+		ExcelURL: ui.PeriodURL("/city/excel", b.district.District, b.doc.Period),
+		// Rows of zeros would suggest that cases were checked.
+		IsEmpty:    total.Cases+total.Children+total.AnyOverdue+total.BuckPassing+len(b.doc.Units)+b.doc.Behind == 0,
+		Bottleneck: b.bottleneck(),
+	}
+	for _, text := range b.doc.Definitions() {
+		page.Definitions = append(page.Definitions, text.In(b.Lang))
+	}
+
+	total.District = b.district.District
+	total.Title = b.Say("Total")
+	total.Weeks = nil // the charts show them
+	page.Total = b.districtRow(&total)
+	page.Total.IsTotal = true
+	if b.doc.Passed != nil { // the total has chains, which are in no district's list
+		inAll := b.countsRow("", "", total.Counts)
+		page.Total.BuckPassing = inAll.BuckPassing
+		page.Total.Explained = inAll.Explained
+	}
+	return page
+}
+
+// provincePage returns the overview of several districts, with a row for each that takes or has had cases.
+func (b *overviewBuilder) provincePage() overviewPage {
+	var rows []partyRow
+	for i := range b.doc.Districts {
+		if district := &b.doc.Districts[i]; district.RunsProcedures || district.Cases+district.Children > 0 {
+			row := b.districtRow(district)
+			row.URL = ui.PeriodURL("/city", district.District, b.doc.Period)
+			row.Praise = b.doc.DistrictPraise(*district).In(b.Lang)
+			rows = append(rows, row)
+		}
+	}
+
+	page := b.page(b.Say("%d {district|districts}", len(rows)))
+	page.Charts = b.provinceCharts()
+	page.Table = PartyTable{Total: &page.Total, Rows: rows}
+	b.sortTable(&page.Table, "missed")
+	return page
+}
+
+// districtPage returns the overview of one district, with a row for each unit.
+func (b *overviewBuilder) districtPage() (overviewPage, error) {
+	overdue, err := b.overdueRows()
+	if err != nil {
+		return overviewPage{}, err
+	}
+
+	page := b.page(b.doc.Districts[0].Title)
+	page.MessageURL = b.UrlWith("message", "")
+	page.Charts = b.districtCharts()
+	page.Overdue = overdue
+	page.Findings = b.findings()
+	if page.Findings.Total.N > 0 { // a voided case may be in no figure, and still have a finding
+		page.IsEmpty = false
+	}
+
+	pending := 0
+	for _, queue := range b.doc.Queues {
+		pending += queue.Here
+	}
+	page.Total.Pending = b.count(pending, view.Query{Report: view.ReportFilter{Pending: true}})
+	page.Total.Excess = b.excess(b.doc.InPeriod.ExcessSeconds, view.Query{})
+	page.Table = PartyTable{IsOfUnits: true, Total: &page.Total, Rows: b.unitRows()}
+	b.sortTable(&page.Table, "excess")
+
+	// The meeting begins at the top, so the first unit that has both excess and members is unfolded.
+	hasExcess := func(row partyRow) bool { return row.Excess.N > 0 && len(row.Members) > 0 }
+	if i := slices.IndexFunc(page.Table.Rows, hasExcess); i >= 0 {
+		page.Table.Rows[i].IsOpen = true
+	}
+	return page, nil
+}
+
+func (b *overviewBuilder) bottleneck() *bottleneckLine {
+	if len(b.doc.Bottlenecks) == 0 {
+		return nil
+	}
+
+	worst := &b.doc.Bottlenecks[0]
+	cases := view.Query{Procedure: worst.Procedure, Report: view.ReportFilter{Step: worst.Step}}
+	line := &bottleneckLine{
+		Step:      worst.Title,
+		Procedure: ui.ShortTitle(worst.ProcedureTitle),
+		Excess:    b.excess(worst.ExcessSeconds, cases),
+	}
+	if b.district.Runs(worst.Procedure).Version > 0 {
+		line.MapURL = ui.PeriodURL("/procedures/"+worst.Procedure, b.district.District, b.doc.Period)
+	}
+
+	if worst.District != "" {
+		cases.Report.ExcessIn = b.doc.Period
+		line.District = b.doc.District(worst.District).Title
+		line.DistrictURL = ui.PeriodURL("/city", worst.District, b.doc.Period)
+		line.DistrictExcess = b.countIn(worst.District, int(worst.DistrictSeconds), cases)
+		line.DistrictExcess.Text = render.FormatExcess(worst.DistrictSeconds, b.Lang)
+	}
+	return line
+}
+
+// countIn returns a number with the link to the cases that it counts in a district or, for "", in all.
+func (b *overviewBuilder) countIn(district string, n int, query view.Query) ui.Figure {
+	if n == 0 {
+		return ui.Figure{Text: "0"}
+	}
+	return ui.Figure{N: n, Text: ui.GroupDigits(n, b.Lang), URL: caselist.URL(district, query)}
+}
+
+// count is countIn for all that the overview covers.
+func (b *overviewBuilder) count(n int, query view.Query) ui.Figure {
+	return b.countIn(b.district.District, n, query)
+}
+
+// excess returns working time with the link to the list of the cases in which it arose. That list is of the overview's
+// period unless the query names another.
+func (b *overviewBuilder) excess(seconds int64, query view.Query) ui.Figure {
+	query.Report.ExcessIn = cmp.Or(query.Report.ExcessIn, b.doc.Period)
+	excess := b.count(int(seconds), query)
+	excess.Text = render.FormatExcess(seconds, b.Lang)
+	return excess
+}

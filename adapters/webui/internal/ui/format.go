@@ -1,0 +1,64 @@
+package ui
+
+import (
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Say formats a message in one language.
+func Say(l i18n.Lang, msg i18n.Msg, args ...any) string { return msg.In(l, args...) }
+
+// Sentence capitalises a phrase and ends it with a full stop.
+func Sentence(s string) string { return view.Capitalise(s) + "." }
+
+// ShortTitle drops the parenthesised part at the end of a title.
+func ShortTitle(title string) string {
+	title, _, _ = strings.Cut(title, " (")
+	return title
+}
+
+// CompareTitles orders titles alphabetically, ignoring case and diacritics.
+func CompareTitles(a, b string) int { return strings.Compare(i18n.Fold(a), i18n.Fold(b)) }
+
+// Btoi returns 1 for true, and 0 for false.
+func Btoi(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// FirstN returns the first n elements of s, or all if it has fewer.
+func FirstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
+
+// Deref returns *p, or the zero value if p is nil.
+func Deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
+	}
+	return v
+}
+
+// ShortNumber returns the day and serial number at the end of a case number, such as "261217-0012". People refer to a
+// case by these within their district.
+func ShortNumber(number string) string {
+	if i := strings.LastIndexByte(number, '-'); i > 0 {
+		return number[strings.LastIndexByte(number[:i], '-')+1:]
+	}
+	return number
+}
+
+// Hours formats a duration in the language of the page.
+func (req *Request) Hours(seconds int64) string {
+	return calendar.DurationText(time.Duration(seconds) * time.Second).In(req.Lang)
+}
+
+// FormatMoment returns when an entry was made.
+func (req *Request) FormatMoment(c *view.CaseDetail, seq int64) string {
+	at := c.Journal[seq-1].At
+	return c.Calendar.Local(at).Format("15:04 ") + view.ShortDate(c.Calendar.DateOf(at)).In(req.Lang)
+}

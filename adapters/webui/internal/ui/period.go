@@ -1,0 +1,87 @@
+package ui
+
+import (
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// PeriodMenu chooses the period of the overview, an officer's page or a process map.
+type PeriodMenu struct {
+	Title string // of the period shown
+	Links []NavTab
+}
+
+// NewPeriodMenu returns links to the same page for some recent weeks, months, quarters and years.
+func (req *Request) NewPeriodMenu(shown view.Period) PeriodMenu {
+	menu := PeriodMenu{Title: view.Capitalise(shown.Title().In(req.Lang))}
+	add := func(period view.Period, title string) {
+		link := NavTab{Title: title, URL: req.UrlWith("period", string(period)), Current: period == shown}
+		menu.Links = append(menu.Links, link)
+		if link.Current { // "Last 4 weeks" says more than the numbers of those weeks
+			menu.Title = title
+		}
+	}
+
+	today := req.Cal.DateOf(req.Now)
+	add(view.WeekOf(today), req.Say("This week"))
+	add(view.WeekOf(today-7), req.Say("Last week"))
+	for _, weeks := range []view.Period{view.DefaultPeriod(today), view.WeeksUntil(today, ChartWeeks)} {
+		add(weeks, req.Say("Last %d weeks", len(weeks.Weeks())))
+	}
+
+	var longer []view.Period
+	year, month, _ := today.Civil()
+	for back := range time.Month(12) {
+		longer = append(longer, view.MonthOf(calendar.DateOf(year, month-back, 1)))
+	}
+	for back := range time.Month(4) {
+		longer = append(longer, view.QuarterOf(calendar.DateOf(year, month-3*back, 1)))
+	}
+	longer = append(longer, view.Period(strconv.Itoa(year)), view.Period(strconv.Itoa(year-1)))
+	for _, period := range longer {
+		add(period, view.Capitalise(period.Title().In(req.Lang)))
+	}
+	return menu
+}
+
+// chosenPeriod returns the period that the URL of a report or of a list names, or "" if it names no valid one.
+func (req *Request) chosenPeriod() view.Period {
+	params := req.R.URL.Query()
+	for _, name := range append([]string{"period"}, PeriodNames...) {
+		period := view.Period(params.Get(name))
+		if _, _, isValid := period.Dates(); isValid {
+			return period
+		}
+	}
+	return ""
+}
+
+// UrlWith returns the address of the same page with another value of one parameter.
+func (req *Request) UrlWith(name, value string) string {
+	query := req.R.URL.Query()
+	query.Set(name, value)
+	return web.WithQuery(req.R, query)
+}
+
+// PeriodURL returns the address of a page for a period, and for a district unless that is "".
+func PeriodURL(path, district string, period view.Period) string {
+	query := url.Values{"period": {string(period)}}
+	if district != "" {
+		query.Set("district", district)
+	}
+	return BuildURL(path, query)
+}
+
+// PeriodNames are the names of the parameters whose value is a period.
+var PeriodNames = []string{
+	"received_in", "pending_after", "missed_in", "on_time_in", "passed_in", "excess_in", "worked_in", "measured_in",
+	"found_in",
+}
+
+// ChartWeeks is the number of weeks for which a chart has room.
+const ChartWeeks = 13

@@ -1,0 +1,39 @@
+package ui
+
+import (
+	"context"
+	"io"
+	"io/fs"
+	"log/slog"
+
+	"github.com/motcua/motcua/adapters/internal/web"
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// Server is the state that requests share.
+type Server struct {
+	Engine    *engine.Engine
+	Templates web.Templates
+	DemoSpeed int // as a multiple of real time
+
+	// The other fields are copied from webui.Config, which documents them.
+	Access     *signin.Access
+	PublicURL  string
+	Root       []byte
+	IsInternal bool
+	Export     func(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error
+	BackUp     func(context.Context) error
+	Alerts     func(context.Context) []view.Alert
+	Docs       fs.FS
+	Demo       bool
+	DemoStory  func(context.Context, *engine.Client) (*render.Story, error)
+	DemoClock  interface {
+		IsPaused() bool
+		SetPaused(bool)
+	}
+	Log *slog.Logger
+}
