@@ -20,8 +20,8 @@ type provinceSetupPage struct {
 // so that they can sign in and repeat a load that was interrupted.
 func (s *setup) setUpProvince() error {
 	s.file = source.District("", catalogue.ProvinceStarter).File
-	//i18n:keep sample
 	name := s.Ask("title", "text", s.Say("Name of the province"), "")
+	//i18n:keep sample
 	s.setName(name.WithHint(s.Say("Such as: Tỉnh Nghệ An")).Required())
 	s.file.Province = s.file.District
 	administrator := s.askProvinceAdministrator()
