@@ -60,7 +60,7 @@ func (x executor) checkIsRetry(
 	// command may be anybody's. The digest tells officers apart by the actor, but applicants only by Opening.Applicant,
 	// and two services may use the same one for different people.
 	hasKey := sub.newCase != nil && sub.newCase.Key != ""
-	if hasKey && sub.cmd.Actor == casefile.Applicant && sub.service != nil && first.Service != sub.service.Name {
+	if hasKey && sub.cmd.Actor == casefile.Applicant && sub.service != nil && first.Service != sub.service.name {
 		return errKeyInUse(sub, sub.newCase.Key)
 	}
 
