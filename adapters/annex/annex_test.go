@@ -140,6 +140,31 @@ func wordRows(text string) string {
 	return markUp(text, "<w:tr>%s</w:tr>", "<w:tc><w:p><w:r><w:t>%s</w:t></w:r></w:p></w:tc>")
 }
 
+func TestTheReportOfProseSaysThatOnlyTablesAreRead(t *testing.T) {
+	const prose = `1. Cấp lại giấy phép (Mã TTHC: 1.000001)
+Bước 1: Bộ phận Một cửa tiếp nhận hồ sơ trong 0,5 ngày.
+Bước 2: Chủ tịch UBND xã ký duyệt, thời gian 2,5 ngày.
+Tổng thời gian: 3 ngày làm việc`
+	paragraphs := markUp(prose, "<w:p>%s</w:p>", "<w:r><w:t>%s</w:t></w:r>")
+	letterhead := "<w:tbl>" + wordRows("ỦY BAN NHÂN DÂN TỈNH;CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM") + "</w:tbl>"
+
+	for name, content := range map[string]string{
+		"text":                   prose,
+		"Word":                   wordFile(t, paragraphs),
+		"Word with a letterhead": wordFile(t, letterhead+paragraphs),
+	} {
+		for lang, want := range map[i18n.Lang]string{i18n.EN: "only tables are read", i18n.VI: "chỉ đọc được bảng"} {
+			report, err := Read(t.Context(), []byte(content), Options{Lang: lang})
+			must(t, err)
+
+			check(t, report, "left out: 1")
+			if got := fmt.Sprint(report.LeftOut); !strings.Contains(got, want) {
+				t.Errorf("%s: got %s, want %q in it", name, got, want)
+			}
+		}
+	}
+}
+
 func TestFormats(t *testing.T) {
 	tabs := strings.ReplaceAll(plain, ";", "\t")
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(tabs)

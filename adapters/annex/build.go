@@ -67,7 +67,7 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 	// Without a heading no column has a meaning, so even rows that are marked as steps make no procedure.
 	firstHeading := slices.IndexFunc(s.entries, func(e *entry) bool { return e.Kind == KindHeading })
 	if firstHeading < 0 {
-		b.leaveOut(1, i18n.T("no row of headings was found; in the worksheet, give the kind «heading» to the row that names the columns"))
+		b.leaveOut(1, i18n.T("no table of steps was found, and only tables are read; if the steps are in prose, copy them into a table; if there is a table, give its first row the kind «heading» in the worksheet"))
 		return
 	}
 	b.leaveOutStrayRows(s, firstHeading)

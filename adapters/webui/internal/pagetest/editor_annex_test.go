@@ -351,6 +351,14 @@ func TestAFaultyWorksheetIsRefused(t *testing.T) {
 	}
 }
 
+func TestThePageOfADecisionInProseSaysThatOnlyTablesAreRead(t *testing.T) {
+	const prose = "1. Cấp lại giấy phép\nBước 1: Bộ phận Một cửa tiếp nhận.\nBước 2: Chủ tịch UBND xã ký duyệt.\n"
+	p := newFixture(t)
+
+	page := p.post("an", annexURL, url.Values{"pasted": {prose}})
+	p.expect(page, http.StatusOK, "Không thấy thủ tục nào. motcua chỉ đọc được bảng", "hãy chép chúng vào một bảng")
+}
+
 // A province's annex has some 2,000 rows, but its form has inputs only for those on show.
 func TestALongAnnexFitsTheForm(t *testing.T) {
 	testenv.NeedFull(t)
