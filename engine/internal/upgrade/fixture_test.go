@@ -132,7 +132,6 @@ type fixture struct {
 	dir, address, attachments string
 	seals                     folder.Seals
 	want                      expected
-	isFresh                   bool // today's code has written it
 }
 
 var backends = []backend{sqliteBackend, postgresBackend}
@@ -172,9 +171,7 @@ func fresh(t *testing.T, b backend) string {
 func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 	for _, b := range backends {
 		t.Run("fresh/"+b.name, func(t *testing.T) {
-			f := loadFixture(t, fresh(t, b), b)
-			f.isFresh = true
-			test(t, f)
+			test(t, loadFixture(t, fresh(t, b), b))
 		})
 		for _, release := range releases(t) {
 			t.Run(filepath.Base(release)+"/"+b.name, func(t *testing.T) {

@@ -88,9 +88,9 @@ func (in *installation) checkReasonForAdvice(t *testing.T) {
 	advice := in.read(t, "town/advice")
 	equal(t, "readable", advice.IsReadable, true)
 
-	want := ""
-	if in.isFresh {
-		want = "Is the wall sound?"
+	want := "Is the wall sound?"
+	if in.isOf050() {
+		want = ""
 	}
 	equal(t, "question", advice.Question+advice.QuestionNote, want)
 }
