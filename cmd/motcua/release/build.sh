@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds a release from the checkout that this file is in.
 #
-#   cmd/motcua/release/build.sh VERSION [FOLDER]     such as v0.5.0; FOLDER is dist unless given
+#   cmd/motcua/release/build.sh VERSION [FOLDER]     such as v0.6.0; FOLDER is dist unless given
 #
 # For each of MOTCUA_PLATFORMS it writes an archive with third-party notices, for Linux also a Debian
 # package and a container image, and at the end SHA256SUMS. It needs Go, git, GNU tar, and Debian's
