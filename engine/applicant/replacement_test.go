@@ -2,6 +2,7 @@ package applicant_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -41,4 +42,24 @@ func TestOnlyOneOfTwoSimultaneousReplacementsGetsTheReceipt(t *testing.T) {
 	_, err = j.byReceipt().client.Case(t.Context(), rival.Number)
 	j.wantError("the later one with the first receipt", err, engine.ErrNotFound)
 	j.city.CheckAudit()
+}
+
+func TestAReplacementMustFollowTheLastVoidedCase(t *testing.T) {
+	j := newJourney(t)
+	j.ok(j.transferTo("village")) // the successor has no key that would make its replacements collide
+	opening := engine.Opening{Procedure: "licence", Follows: j.current}
+	opening.Input = input{"form": engine.OnPaper, "name": "Ann Archer"}
+	j.replace("")
+	j.correct(engine.Void)
+
+	_, err := j.clerk().OpenCase(t.Context(), opening)
+	if err == nil || !strings.Contains(err.Error(), j.current) {
+		t.Fatalf("following the first voided case gives %v, want a refusal that names %s", err, j.current)
+	}
+
+	opening.Follows = j.current
+	opened, err := j.clerk().OpenCase(t.Context(), opening)
+	j.ok(err)
+	j.current = opened.Number
+	j.want("the code of the last replacement", j.printed().Code, j.filed.Code)
 }
