@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification/webhook"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -179,6 +180,28 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 	}
 	Must(t, ErrOf(webhook.For(c.Client).Remove(ctx, hook.ID)))
 	c.CheckAudit()
+}
+
+func TestAMergerWarnsOfWebhooks(t *testing.T) {
+	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, ProcedureTexts["permit"])
+	warns := func(o admin.LoadOptions) bool {
+		effect, err := admin.For(c.InDistrict("")).LoadDistricts(t.Context(), []source.File{DistrictFile(MergedWard)}, o)
+		Must(t, err)
+		return strings.Contains(fmt.Sprint(effect.Notes), "webhook")
+	}
+
+	if warns(admin.LoadOptions{DryRun: true}) {
+		t.Error("a merger without webhooks warns of them")
+	}
+	addWebhook(c, "permit")
+	for _, o := range []admin.LoadOptions{{DryRun: true}, {}} {
+		if !warns(o) {
+			t.Errorf("a merger with %+v does not warn of the webhook", o)
+		}
+	}
+	if warns(admin.LoadOptions{}) {
+		t.Error("a load after the merger warns again")
+	}
 }
 
 func TestAWebhookGetsNoConfidentialCase(t *testing.T) {
