@@ -37,6 +37,12 @@ type visit struct {
 	isRecalled bool
 }
 
+// grant is an extension, with the minutes that the step and the case timer had until then.
+type grant struct {
+	visit              *visit
+	at, allowed, limit int
+}
+
 // decision is a ruling. party is "excused" or a unit.
 type decision struct {
 	from, to      int
@@ -47,6 +53,7 @@ type decision struct {
 type sheet struct {
 	minutes   []minute
 	decisions []decision
+	grants    []grant
 	// askedUnit is set for a request in another district.
 	askedUnit string
 	// waits are those of its case during which a request was open, in order.
@@ -146,7 +153,8 @@ func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 		}
 	}
 
-	excess := float64(max(len(row)-allowed, 0))
+	allowed = s.minutesCovered(row, allowed)
+	excess := float64(len(row) - allowed)
 	charges := tally{}
 	charges.spread(min(excess, first.total()), first)
 	charges.spread(min(max(excess-first.total(), 0), second.total()), second)
@@ -158,6 +166,31 @@ func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 		charges[h.unit+"/"+h.officer] += beyond
 	}
 	return charges
+}
+
+// minutesCovered counts the minutes of a row that are within its allowance. A late extension covers no earlier minute.
+func (s *sheet) minutesCovered(row []minute, allowed int) (n int) {
+	late := slices.DeleteFunc(slices.Clone(s.grants), s.isTimely)
+	for i, m := range row[:min(allowed, len(row))] {
+		wasOver := func(g grant) bool {
+			return m.visit.step == g.visit.step && m.visit.run == g.visit.run && m.at < g.at && i >= g.allowed
+		}
+		if !slices.ContainsFunc(late, wasOver) {
+			n++
+		}
+	}
+	return n
+}
+
+// isTimely reports whether an extension came by the due date. The start of a session is after the end of the last one.
+func (s *sheet) isTimely(g grant) bool {
+	used := 0
+	for _, m := range s.minutes {
+		if m.run == g.visit.run && m.at < g.at {
+			used++
+		}
+	}
+	return used < g.limit || (used == g.limit && g.at%minutesPerSession != 0)
 }
 
 // chargesOfWait divides the excess of a wait for requests.

@@ -307,6 +307,8 @@ func (g *generator) move() {
 		g.notePass()
 	}
 	if event == "prolong" {
+		before := grant{visit: g.visit, at: g.now, allowed: g.visit.allowed, limit: totalMinutes + g.extension}
+		g.sheet.grants = append(g.sheet.grants, before)
 		g.extension += 16 * 60
 		g.visit.allowed += 16 * 60
 	}

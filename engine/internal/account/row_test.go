@@ -112,6 +112,29 @@ func TestAnExtensionAddsToTheAllowance(t *testing.T) {
 		late 2: binh 54 (100%)`)
 }
 
+// The result is due at hour 88, and with the extension at hour 104.
+func TestAnExtensionAfterTheDueDateTakesNoExcessOff(t *testing.T) {
+	for _, limit := range []string{"84 working hours", "rest of the total"} {
+		t.Run(limit, func(t *testing.T) {
+			w := newWard(t, edited(licence, "32 working hours", limit), wardFile)
+			w.play(reachesBinh + "\n98 binh prolong reason\n101")
+			w.want(`
+				check 4/8
+				examine 97/87: binh 10
+				late 10: binh 10 (100%)`)
+
+			w.play("110")
+			w.want(`
+				check 4/8
+				examine 106/90: binh 16
+				late 16: binh 16 (100%)`)
+			if got := account.Of(w.history()).Rows[1].OverAt; got.After(instant(88 * 60)) {
+				t.Errorf("the excess begins at %v, want the first due date", got)
+			}
+		})
+	}
+}
+
 func TestASuspensionIsNobodysTime(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `

@@ -38,6 +38,8 @@ type Visit struct {
 
 	// allowed is the working time until Due.
 	allowed time.Duration
+	// extensions are those that the case got during the visit.
+	extensions []extension
 	// balance is that of the step's timer, unless splitAt is set.
 	balance sla.Balance
 	// first is the visit that began the allowance which this one uses. It is nil if that visit had no limit or was
