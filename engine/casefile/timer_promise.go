@@ -85,7 +85,7 @@ func (d *env) promiseDate(e *Entry, way route) error {
 	if err != nil {
 		return err
 	}
-	if err := d.checkPromiseAfterDue(date); err != nil {
+	if err := d.checkPromiseAfterDue(date, e.At); err != nil {
 		return err
 	}
 
@@ -99,12 +99,21 @@ func (d *env) promiseDate(e *Entry, way route) error {
 
 // dueBeforePromise returns the due date after which an apology must promise the result, or zero if there is none.
 // It is the date before the move, so an apology that also extends the limit may promise the extended date.
-func (d *env) dueBeforePromise() time.Time {
+func (d *env) dueBeforePromise(now time.Time) time.Time {
 	timer := d.c.ResultTimer()
 	if timer == nil || d.isBeforeEdition6() {
 		return time.Time{}
 	}
-	return timer.Due
+	if !timer.Paused() || !timer.Due.IsZero() || timer.Limit.Until != "" {
+		return timer.Due
+	}
+
+	// A pause defers the due date at least as far as if it ended now.
+	resumed := *timer
+	resumed.Pauses = slices.Clone(timer.Pauses)
+	resumed.Apply(&sla.Change{Kind: sla.Resume}, now)
+	due, _ := sla.Counter{Calendar: d.cal}.Due(&resumed) // zero after an error
+	return due
 }
 
 // firstDateAfter returns the first date that ends after a due time. That is the same day if the office closes later.
@@ -121,8 +130,8 @@ func (d *env) firstDateAfter(due time.Time) calendar.Date {
 }
 
 // checkPromiseAfterDue refuses a promise that announces no delay, because it would use up the only apology.
-func (d *env) checkPromiseAfterDue(date *Datum) error {
-	due := d.dueBeforePromise()
+func (d *env) checkPromiseAfterDue(date *Datum, now time.Time) error {
+	due := d.dueBeforePromise(now)
 	if due.IsZero() {
 		return nil
 	}
@@ -144,7 +153,7 @@ func (d *env) checkPromiseAfterDue(date *Datum) error {
 
 // boundPromise raises the lower bound of an apology's date to the one that checkPromiseAfterDue enforces.
 func (d *env) boundPromise(field *Field, now time.Time) {
-	switch due := d.dueBeforePromise(); {
+	switch due := d.dueBeforePromise(now); {
 	case due.IsZero():
 	case field.Type == procedure.Date:
 		field.Min = max(d.cal.DateOf(now), d.firstDateAfter(due)).String()
@@ -242,7 +251,7 @@ func (d *env) correctPromise(draft *Entry) error {
 	case promised.Before(due): // the slip would show the due date instead
 		return d.refuse(CodeTimer, textPromiseEarly, date.Name)
 	}
-	if err := d.checkPromiseAfterDue(date); err != nil {
+	if err := d.checkPromiseAfterDue(date, draft.At); err != nil {
 		return err
 	}
 

@@ -137,6 +137,16 @@ func TestAnApologyMustPromiseADateAfterTheDueDate(t *testing.T) {
 	}
 }
 
+// The ten days would end on 16 March, and the pause has taken the 3rd and the 4th so far.
+func TestAnApologyInAPauseMustPromiseADateAfterTheEarliestDueDate(t *testing.T) {
+	const total = "clocks: {legal: {title: Hạn, basis: [Thử], within: 10 working days, paused_in: [posting]}}\nopen:"
+	const sorry = "sorry: {title: Xin lỗi | Sorry, needs: [reason, ends_on], at_most: 1, issues: apology}"
+	w := newPosting(t, "open:", total, prolong, sorry)
+
+	w.refused(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-18", CodeTimer)
+	w.do(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-19")
+}
+
 func TestAnEarlyPromiseStandsBeforeEdition6(t *testing.T) {
 	w := newSurvey(t, survey)
 	cmd := w.cmd("hoa apologise reason=x promised=2026-03-10")
