@@ -198,7 +198,7 @@ func TestLoadLooksUpEachCaseInBothTables(t *testing.T) {
 	}
 }
 
-// The cost of a list depends on its page or on the open cases, never on the number of ended cases.
+// The cost of a list depends on its page, its period or the open cases, never on the number of ended cases.
 func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
@@ -212,6 +212,16 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 		"the latest": {
 			store.SummaryQuery{Order: store.ByChange, Descending: true},
 			"summary_changed (district_id=? AND changed_at>? AND (changed_at,case_id)<(?,?)",
+			false,
+		},
+		"of a period": {
+			store.SummaryQuery{Changed: store.TimeRange{From: now}},
+			"summary_changed (district_id=? AND changed_at>? AND changed_at<?)",
+			true,
+		},
+		"of a period, a later page": {
+			store.SummaryQuery{Changed: store.TimeRange{From: now}, After: &store.PageKey{At: now}},
+			"summary_opened (district_id=? AND (opened_at,case_id)>(?,?)",
 			false,
 		},
 		"of a procedure":       {store.SummaryQuery{Procedure: "p"}, "summary_procedure (district_id=? AND procedure=?", false},

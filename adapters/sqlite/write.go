@@ -399,6 +399,8 @@ func (t *tx) addTotals(districtID int64, changes store.Totals) error {
 // the planner has no statistics.
 func summariesStatement(query *store.SummaryQuery) string {
 	onlyOpen := sqlstore.OnlyOpen(query)
+	isOldestFirst := query.Order == store.ByOpening && !query.Descending
+	startsAtFirstCase := isOldestFirst && query.After == nil && query.Opened.From.IsZero()
 
 	// The open cases have two partial indexes, by due date and by the time when a case is late. The second serves the
 	// other orders too, because it narrows the scan to the open cases. SQLite uses a partial index only if the
@@ -410,6 +412,10 @@ func summariesStatement(query *store.SummaryQuery) string {
 		index = "summary_due where outcome = '' and"
 	case onlyOpen:
 		index = "summary_late where outcome = '' and"
+	case startsAtFirstCase && !query.Changed.From.IsZero():
+		// In the order of openings, the whole history precedes the cases of a recent period. The first page skips it
+		// by sorting those cases. Later pages continue from their key, so the period is sorted only once.
+		index = "summary_changed where"
 	case query.Procedure != "":
 		index = "summary_procedure where"
 	case query.Order == store.ByDue:
