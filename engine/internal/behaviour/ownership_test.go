@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // inspectedPermit asks the police in each of the three ways: by a written procedure, for an opinion, and for steps.
@@ -302,6 +303,7 @@ func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
 		if found := Deref(verdict.FirstDiscrepancy); found.Case != victim {
 			t.Errorf("audit.Replay finds %+v, want the loss of %v in case %s", found, loss, victim)
 		}
+		checkOwnAudits(c.City, loss.district, victim, false)
 		for _, district := range []string{"", loss.district} {
 			checkBackupWarnings(c.City, district, c.CaseOf(loss.district, victim).Number)
 		}
@@ -320,9 +322,46 @@ func TestAnAnswerThatIsErasedOnItsWayPassesTheAudit(t *testing.T) {
 	// Nor does a backup warn if the request, which records the erasure, is in another database.
 	alone := checkBackupWarnings(c.City, "ward")
 	checkBackupWarnings(AnotherNode(t, alone, nil), "")
+
+	checkOwnAudits(c.City, "ward", c.id, true)
+	checkListedAsUntraced(t, alone, c.CaseOf("ward", c.id).Number)
+
+	// The absent request does not excuse the loss of a value that the ward itself has entered.
+	Must(t, ErrOf(alone.Erase(t.Context(), "ward", uuid.MustParse(c.id), math.MaxInt64, "form")))
+	verdict, err := audit.Replay(t.Context(), alone, audit.Options{})
+	Must(t, err)
+	if found := Deref(verdict.FirstDiscrepancy); found.Case != c.id {
+		t.Errorf("audit.Replay finds %+v, want the loss of the form", found)
+	}
 }
 
-func TestABackupDoesNotWarnOfAValueThatWasErasedBeforeARequest(t *testing.T) {
+// checkOwnAudits checks the verdicts on one case and on its district, in a store that has the other districts too.
+func checkOwnAudits(c *City, district, id string, wantOK bool) {
+	c.T.Helper()
+	for _, ref := range []string{id, ""} {
+		verdict, err := audit.For(c.InDistrict(district)).Audit(c.T.Context(), ref, audit.ClientOptions{})
+		Must(c.T, err)
+		if verdict.OK != wantOK {
+			c.T.Errorf("the audit of %q in %s finds %+v, want OK = %t", ref, district, verdict.FirstDiscrepancy, wantOK)
+		}
+	}
+}
+
+// checkListedAsUntraced checks that the audit of a store passes, but asks about a missing value of a case.
+func checkListedAsUntraced(t *testing.T, alone store.Store, number string) {
+	t.Helper()
+	verdict, err := audit.Replay(t.Context(), alone, audit.Options{})
+	Must(t, err)
+
+	isListed := slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
+		return strings.Contains(f.Message.EN, "ask the sending office") && slices.Contains(f.Cases, number)
+	})
+	if !verdict.OK || !isListed {
+		t.Errorf("audit.Replay finds %+v and lists %+v, want %s listed", verdict.FirstDiscrepancy, verdict.Findings, number)
+	}
+}
+
+func TestAValueThatWasErasedBeforeARequestIsNoLoss(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	Must(t, ErrOf(c.Do(t.Context(), id, Erasure("name"))))
@@ -332,6 +371,10 @@ func TestABackupDoesNotWarnOfAValueThatWasErasedBeforeARequest(t *testing.T) {
 	checkBackupWarnings(c, "")
 	alone := checkBackupWarnings(c, "police")
 	checkBackupWarnings(AnotherNode(t, alone, nil), "")
+
+	request := c.Row("ward", id).Children[0].ID
+	checkOwnAudits(c, "police", request, true)
+	checkListedAsUntraced(t, alone, c.CaseOf("police", request).Number)
 }
 
 // checkBackupWarnings returns a backup of a district, or of all, which must warn of exactly the given case numbers.

@@ -2,10 +2,10 @@ package replay
 
 import (
 	"bytes"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -17,8 +17,6 @@ import (
 // auditPrivate checks each private value against the commitment of the same name in the journal. A commitment is a
 // salted hash, which lets the value be stored outside the hash chain, and be erased. Search values have no commitment,
 // and are left to auditSearchValues.
-//
-// It collects the absent values, because their erasure may be recorded in a related case.
 func (ca *caseAudit) auditPrivate() error {
 	// The mark of an audit copy excuses any missing value, so a store that has values must not bear it.
 	values := ca.stored.Private
@@ -33,7 +31,7 @@ func (ca *caseAudit) auditPrivate() error {
 		}
 
 		// An erasure deletes the row, but one that lacks its salt or its content counts as absent too. It is not marked
-		// as present, so collectAbsent lists it. A row to which no entry commits is a discrepancy even if it is empty.
+		// as present, so auditAbsent finds it. A row to which no entry commits is a discrepancy even if it is empty.
 		commitment, isRecorded := ca.commitments[value.Seq][value.Name]
 		isErased := len(value.Salt) == 0 || len(value.Value) == 0
 		if isRecorded && isErased {
@@ -48,13 +46,12 @@ func (ca *caseAudit) auditPrivate() error {
 			return err
 		}
 	}
-	ca.collectAbsent(present)
 
-	// A missing value must be reported as such, and not by the search values that it has left behind. So if this
-	// journal does not record its erasure, the check stops, and notePrivate follows it up. An audit copy lacks its
-	// values by design, so there an absence is no reason to stop.
-	isUnexplained := func(absent absentValue) bool { return !ca.recordsErasure(absent.commitment) }
-	if !ca.isAuditCopy && slices.ContainsFunc(ca.absent, isUnexplained) {
+	if err := ca.auditAbsent(present); err != nil {
+		return err
+	}
+	// A missing value must be reported as such, and not by the search values that it has left behind.
+	if ca.lostValue != nil {
 		return nil
 	}
 	return ca.auditSearchValues(values)
@@ -66,109 +63,143 @@ func matchesCommitment(commitment casefile.Commitment, salt, value []byte) bool 
 	return len(salt) == len(record.Salt(nil)) && record.Commitment(salt, value) == commitment
 }
 
-// collectAbsent adds to ca.absent the values that the entries commit to, and that are not present.
-func (ca *caseAudit) collectAbsent(present map[casefile.Commitment]bool) {
+// auditAbsent counts the values that the entries commit to but that are not present, and notes the first lost one.
+func (ca *caseAudit) auditAbsent(present map[casefile.Commitment]bool) error {
 	isChild := ca.c.Parent.Case != ""
 	for _, seq := range slices.Sorted(maps.Keys(ca.commitments)) {
 		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
 			commitment := ca.commitments[seq][name]
 			isStoredWithParent := isChild && name == record.ApplicantName
-			if !present[commitment] && !isStoredWithParent {
-				ca.absent = append(ca.absent, absentValue{seq: seq, name: name, commitment: commitment})
+			if present[commitment] || isStoredWithParent {
+				continue
 			}
+
+			why, err := ca.explainAbsence(commitment)
+			if err != nil {
+				return err
+			}
+			if why == valueLost && ca.lostValue == nil {
+				message := i18n.T("the private value %q is missing, and no entry records its erasure", name)
+				ca.lostValue = ca.discrepancy(seq, message)
+			}
+			ca.absent[why]++
+		}
+	}
+	return nil
+}
+
+// absence says why a case lacks a private value.
+type absence int
+
+const (
+	valueLost     absence = iota // nothing explains it
+	valueErased                  // in the case, or by the relative that would have sent it
+	valueWithheld                // an audit copy leaves all values out
+	valueUntraced                // the journal of the relative that would have sent it cannot be read here
+	numAbsences
+)
+
+// explainAbsence says why the case lacks a value. A relative sends the commitment even if it has erased the value, and
+// only its own journal records that. So the value is traced back through the cases that passed it on. No other erasure
+// counts, or a request could excuse a loss in its parent or in a sibling.
+func (ca *caseAudit) explainAbsence(value casefile.Commitment) (absence, error) {
+	if erasureOf(ca.entries, value) != nil {
+		return valueErased, nil
+	}
+	if ca.isAuditCopy {
+		return valueWithheld, nil
+	}
+
+	entries := ca.entries
+	visited := map[string]bool{ca.id: true} // forged journals may name each other
+	for {
+		sender, arrival := senderOf(entries, value)
+		if arrival == nil || visited[sender.Case] {
+			return valueLost, nil
+		}
+		visited[sender.Case] = true
+
+		var err error
+		if entries, err = ca.readableJournal(sender); err != nil {
+			return valueLost, err
+		}
+		if len(entries) == 0 {
+			return valueUntraced, nil
+		}
+
+		// A parent's erasure also covers the copies that it has already sent, but a child's does not.
+		erasure := erasureOf(entries, value)
+		if erasure != nil && (arrival.Actor == casefile.Parent || !erasure.At.After(arrival.At)) {
+			return valueErased, nil
 		}
 	}
 }
 
-// recordsErasure reports whether the case's own journal records the erasure of a value.
-func (ca *caseAudit) recordsErasure(value casefile.Commitment) bool {
+// erasureOf returns the first entry that records the erasure of a value, or nil.
+func erasureOf(entries []casefile.Entry, value casefile.Commitment) *casefile.Entry {
 	namesValue := func(document casefile.Document) bool { return document.Commitment == value }
-	return slices.ContainsFunc(ca.entries, func(entry casefile.Entry) bool {
-		return entry.Kind == casefile.Erased && slices.ContainsFunc(entry.Documents, namesValue)
-	})
-}
-
-// isErased reports whether an erasure that has been audited so far explains why a value is absent.
-func (ca *caseAudit) isErased(absent absentValue) bool {
-	return ca.recordsErasure(absent.commitment) || ca.isErasedBySender(ca.arrivalOf(absent))
-}
-
-// caseValue names one case's copy of a private value.
-type caseValue struct {
-	caseID     string
-	commitment casefile.Commitment
-}
-
-// arrival says how a private value came to a case.
-type arrival struct {
-	inParent caseValue
-	actor    string
-	at       time.Time
-}
-
-func (ca *caseAudit) arrivalOf(absent absentValue) arrival {
-	entry := &ca.entries[absent.seq-1]
-	if entry.OpensSuccessor() { // a transfer sends no erased value, so its input counts as the applicant's own
-		return arrival{actor: casefile.Applicant}
-	}
-	return arrival{inParent: caseValue{ca.c.Parent.Case, absent.commitment}, actor: entry.Actor, at: entry.At}
-}
-
-// isErasedBySender reports whether a relative may have sent a value that was erased already. No other erasure in
-// another case counts, or a request could excuse a loss in its parent or in a sibling.
-func (a *audit) isErasedBySender(value arrival) bool {
-	erasedAt, isErased := a.erased[value.inParent.commitment]
-	switch value.actor {
-	case casefile.Parent:
-		return isErased && (a.gone[value.inParent] || a.isAuditCopy)
-	case casefile.Engine: // it came with a child's answer
-		return isErased && !erasedAt.After(value.at)
-	}
-	return false
-}
-
-// absentValue is a private value, or the file of a document, that an entry commits to but that is not stored.
-type absentValue struct {
-	seq        int64
-	name       string
-	commitment casefile.Commitment
-}
-
-// notePrivate notes the erasures that the case records, and counts its erased or withheld values unless the case is
-// hidden. Outside an audit copy, an absent value that no case so far has erased is kept for auditMissingValues instead.
-func (ca *caseAudit) notePrivate() {
-	for i := range ca.entries {
-		if entry := &ca.entries[i]; entry.Kind == casefile.Erased {
-			for _, document := range entry.Documents {
-				if first, isKnown := ca.erased[document.Commitment]; !isKnown || entry.At.Before(first) {
-					ca.erased[document.Commitment] = entry.At
-				}
-			}
+	for i := range entries {
+		if entry := &entries[i]; entry.Kind == casefile.Erased && slices.ContainsFunc(entry.Documents, namesValue) {
+			return entry
 		}
 	}
+	return nil
+}
 
-	for _, absent := range ca.absent {
-		if !ca.isAuditCopy { // which lacks every value
-			ca.gone[caseValue{ca.c.ID, absent.commitment}] = true
+// senderOf returns the parent or child from which a journal first got a value, and the entry that brought it. The
+// entry is nil if the value came from neither. A transfer does not count, because it sends no erased value.
+func senderOf(entries []casefile.Entry, value casefile.Commitment) (casefile.CaseRef, *casefile.Entry) {
+	var parent casefile.CaseRef
+	children := map[string]casefile.CaseRef{}
+	for i := range entries {
+		entry := &entries[i]
+		if entry.Opening != nil {
+			parent = entry.Opening.Parent
+		}
+		for _, request := range entry.ChildRequests {
+			children[request.ID] = casefile.CaseRef{District: request.District, Case: request.ID}
+		}
+		if !slices.Contains(slices.Collect(maps.Values(record.Commitments(entry))), value) {
+			continue
 		}
 
-		isErased := ca.isErased(absent)
-		switch {
-		case !isErased && !ca.isAuditCopy:
-			why := i18n.T("the private value %q is missing, and no entry records its erasure", absent.name)
-			ca.missing = append(ca.missing, missingValue{
-				arrival:     ca.arrivalOf(absent),
-				discrepancy: ca.discrepancy(absent.seq, why),
-				isHidden:    ca.isHidden(),
-			})
-		case ca.isHidden():
-			// The verdict must not count it.
-		case isErased:
-			ca.verdict.Erased++
-		default: // an audit copy leaves all values out
-			ca.verdict.Withheld++
+		if entry.Actor == casefile.Parent && parent.Case != "" {
+			return parent, entry
 		}
+		if child, isChild := children[entry.Child.ID]; isChild && entry.Actor == casefile.Engine {
+			return child, entry
+		}
+		break
 	}
+	return casefile.CaseRef{}, nil
+}
+
+// readableJournal returns the entries of a relative. There are none if the store lacks the case, or if its journal is
+// damaged, which its own audit reports.
+func (ca *caseAudit) readableJournal(relative casefile.CaseRef) ([]casefile.Entry, error) {
+	row, err := ca.rowOfRelative(relative, 1)
+	if err != nil {
+		return nil, err
+	}
+	if row.Seq == 0 {
+		return nil, nil
+	}
+
+	var entries []casefile.Entry
+	for rec, err := range ca.Journal(record.KeyOf(row)) {
+		var entry casefile.Entry
+		if err == nil {
+			entry, err = record.DecodeEntry(rec)
+		}
+		if errors.Is(err, store.ErrCorrupt) {
+			return nil, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, entry)
+	}
+	return entries, nil
 }
 
 // auditAttachment compares the files of a document, if available, with the digests that were handed in. It does nothing
@@ -190,7 +221,7 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefi
 			return err
 		}
 		switch {
-		case digest == nil: // erased, lost, or not given to the auditor; noteMissing picks out the lost ones
+		case digest == nil: // erased, lost, or not given to the auditor
 			lacksFile = true
 		case !bytes.Equal(digest, file.Digest):
 			matches = false
@@ -201,9 +232,25 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefi
 	case !matches:
 		return ca.discrepancy(value.Seq, i18n.T("the file of the document %q is not the one that was submitted", value.Name))
 	case lacksFile:
-		ca.goneFiles = append(ca.goneFiles, absentValue{seq: value.Seq, name: value.Name, commitment: commitment})
+		return ca.auditGoneFile(value, commitment)
 	case len(files) > 0: // a document without files must not count as a verified attachment
 		ca.intactFiles++
+	}
+	return nil
+}
+
+// auditGoneFile adds a document that lacks a file to ca.lostFiles, unless the file is meant to be gone.
+func (ca *caseAudit) auditGoneFile(value store.PrivateValue, commitment casefile.Commitment) error {
+	if !ca.HasAttachments() { // an auditor who was not given the attachments cannot tell that one is lost
+		return nil
+	}
+
+	why, err := ca.explainAbsence(commitment)
+	if err != nil {
+		return err
+	}
+	if why != valueErased {
+		ca.lostFiles = append(ca.lostFiles, ca.discrepancy(value.Seq, i18n.Verbatim(value.Name)))
 	}
 	return nil
 }
@@ -284,23 +331,18 @@ func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return ca.discrepancy(p.Seq, i18n.T("the search key %q does not match the case's data", p.Name))
 }
 
-// noteMissing counts the case's documents whose files are intact, and those that have lost a file. It also notes the
-// case if it has lost a file or its texts. Unlike notePrivate, it is not called for a hidden case.
+// noteMissing counts the case's absent values, its documents whose files are intact, and those that have lost a file.
+// It also notes the case if it has lost its texts. It is not called for a hidden case.
 func (ca *caseAudit) noteMissing() {
-	ca.verdict.Attachments += ca.intactFiles
+	ca.verdict.Erased += ca.absent[valueErased]
+	ca.verdict.Withheld += ca.absent[valueWithheld]
+	ca.untraced.add(ca, ca.absent[valueUntraced], maxActCases)
 
-	var lost int64
-	for _, gone := range ca.goneFiles {
-		// Erased files are meant to be gone. An auditor who was not given the attachments cannot tell that one is lost.
-		if ca.isErased(gone) || !ca.HasAttachments() {
-			continue
-		}
-
-		lost++
-		if ca.verdict.FirstMissingAttachment == nil {
-			ca.verdict.FirstMissingAttachment = ca.discrepancy(gone.seq, i18n.Verbatim(gone.name))
-		}
+	lost := int64(len(ca.lostFiles))
+	if lost > 0 && ca.verdict.FirstMissingAttachment == nil {
+		ca.verdict.FirstMissingAttachment = ca.lostFiles[0]
 	}
+	ca.verdict.Attachments += ca.intactFiles
 	ca.verdict.MissingAttachments += lost
 	ca.withoutFiles.add(ca, lost, maxCases)
 
@@ -309,9 +351,15 @@ func (ca *caseAudit) noteMissing() {
 	}
 }
 
-// reportMissing reports the files and texts that are gone. They remove evidence, but a move or a restore can
+// reportMissing reports the values, files and texts that are gone. They remove evidence, but a move or a restore can
 // lose them too.
 func (a *audit) reportMissing() {
+	if values := &a.untraced; values.count > 0 {
+		message := i18n.T("missing personal values from cases that cannot be read here; ask the sending office whether it had erased them: %d%s",
+			values.count, values.list(maxActCases))
+		a.reportTally(view.CheckErasure, values, message)
+	}
+
 	if documents := &a.withoutFiles; documents.count > 0 {
 		message := i18n.T("documents whose file is gone, although no entry records an erasure: %d%s",
 			documents.count, documents.list(maxCases))
@@ -325,24 +373,12 @@ func (a *audit) reportMissing() {
 	}
 }
 
-// missingValue is a private value that an entry commits to but that is not stored.
-type missingValue struct {
-	arrival     arrival
-	discrepancy *view.Discrepancy
-	isHidden    bool // the verdict must not count it
-}
-
-// auditMissingValues checks that each missing private value came from a relative, and was erased in a case that was
-// audited after its own.
+// auditMissingValues reports the first value that is missing without an erasure. That waits until the end, because
+// the journal of its case is sound, and so still counts in the figures and the fingerprint.
 func (a *audit) auditMissingValues() error {
-	for _, v := range a.missing {
-		if !a.isErasedBySender(v.arrival) {
-			a.failedPublicCase = v.discrepancy.Case // empty if the case is hidden
-			return v.discrepancy
-		}
-		if !v.isHidden {
-			a.verdict.Erased++
-		}
+	if a.firstLostValue == nil {
+		return nil
 	}
-	return nil
+	a.failedPublicCase = a.firstLostValue.Case // empty if the case is hidden
+	return a.firstLostValue
 }

@@ -58,7 +58,7 @@ func (ca *caseAudit) rulingActs() []act {
 		if ruling.isOwn {
 			what = i18n.T("%v, on the author's own time or that of their unit", what)
 		}
-		if ca.recordsErasure(entry.Reason) {
+		if erasureOf(ca.entries, entry.Reason) != nil {
 			what = i18n.T("%v; its reason was erased", what)
 		}
 
