@@ -97,6 +97,30 @@ func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) 
 	return entries, now
 }
 
+func TestAForgedBranchCausesNoPanic(t *testing.T) {
+	d := newDistrict(t)
+	h := history.New(d, d.machine)
+	for _, event := range []string{"open", "send"} {
+		var decision casefile.Decision
+		c := h.Case.Clone()
+		c.ID, c.District = "c1", "d1"
+		cmd := &casefile.Command{ID: event, Actor: "ward", Event: event}
+		if err := casefile.Decide(d.machine, d.calendar, d.org, c, cmd, begin, &decision); err != nil {
+			t.Fatal(err)
+		}
+
+		forged := &decision.Entries[0]
+		forged.Branch = 99
+		if err := h.Append(forged); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if sent := h.Entries[1]; sent.Move == nil || sent.Route != history.Designed {
+		t.Errorf("the entry has the move %v and the route %v, want a designed move", sent.Move, sent.Route)
+	}
+}
+
 // A history has the state of the case before each entry and its holders. Neither later
 // entries nor sweeps change it.
 func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
