@@ -91,9 +91,11 @@ func askingEntry(entries []casefile.Entry, request *casefile.Case) *casefile.Ent
 }
 
 // putsQuestion reports whether an entry that asks for an opinion has a reason which an officer wrote for the asked
-// office. Before rules edition 6, no form said that another office would read it.
+// office. Before rules edition 6, no form said that another office would read it. The reason of an apology is written
+// for the applicant.
 func putsQuestion(entry *casefile.Entry) bool {
-	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero()
+	apologises := slices.Contains(entry.Issued, procedure.Apology)
+	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero() && !apologises
 }
 
 // answerFiles lists the files with which a child has answered, if it is an opinion and the caller may open them.
