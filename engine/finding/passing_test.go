@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -89,6 +90,10 @@ func TestStoriesOfBuckPassing(t *testing.T) {
 		{"transferred back", "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason", "ping-pong"},
 		{"rightly transferred back", "40 lea case.transfer district=south reason" + sentBack, "ping-pong land"},
 		{"transferred late", "40 lea case.transfer district=south reason", "passed-on north:land"},
+		{"transferred after leave", "1 lea leave; 40 lea case.transfer district=south reason", ""},
+		{"transferred long after leave", "1 lea leave; 49 lea case.transfer district=south reason", "passed-on north:land"},
+		{"claimed after leave", "1 lea release; 1 lea leave; 39 lea claim; 40 dan withdraw" + filedAgain, "passed-on land"},
+		{"withdrawn after leave", "1 lea leave; 40 dan withdraw" + filedAgain, ""},
 		{"transferred promptly", "2 lea case.transfer district=south reason", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -133,6 +138,22 @@ func TestTheHoursCoverEveryListedPass(t *testing.T) {
 		"with nothing new recorded for 1 of those passes"
 	if len(found) != 1 || found[0].Message != want || found[0].WorkingSeconds != 7*3600 {
 		t.Errorf("found %+v, want %q", found, want)
+	}
+}
+
+func TestTheAuditCountsEachPassOnce(t *testing.T) {
+	for story, want := range map[string]int64{
+		"1 lea leave; 49 lea case.transfer district=south reason":    1,
+		"1 lea leave; 40 dan withdraw; 41 dan open plan=1 unit=land": 0,
+	} {
+		m := playMatter(t, story)
+		m.load(fmt.Sprintf(wardOfMatter, "north")) // removing the leave does not change the past
+
+		verdict, err := audit.Replay(t.Context(), m.store, audit.Options{})
+		m.must(err)
+		if !verdict.OK || verdict.Passed.BuckPassing != want {
+			t.Errorf("%s: got %+v, want a consistent audit that counts %d", story, verdict, want)
+		}
 	}
 }
 
@@ -202,27 +223,27 @@ procedures: {}
 // matter is one person's application in a real engine. number is that of its latest case.
 type matter struct {
 	*testing.T
+	store  *memory.Store
 	engine *engine.Engine
 	number string
 }
 
 // playMatter plays commands in a case that Lea of the northern ward has from hour 0.
 func playMatter(t *testing.T, story string) *matter {
+	s := memory.New(memory.Config{Virtual: true})
 	eng, err := engine.Open(t.Context(), engine.Config{
-		Store:       memory.New(memory.Config{Virtual: true}),
+		Store:       s,
 		Attachments: &memory.Attachments{},
 		Calendars:   procedures.Calendar,
 		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/passing/" + name + ".yaml") },
 		Builtins:    engine.AllBuiltins(),
 	})
-	m := &matter{T: t, engine: eng}
+	m := &matter{T: t, store: s, engine: eng}
 	m.must(err)
 
 	m.must(eng.Advance(t.Context(), at("01/03/2026 08:00")))
 	for _, text := range []string{countyOfMatter, fmt.Sprintf(wardOfMatter, "north"), fmt.Sprintf(wardOfMatter, "south")} {
-		file := source.File{Name: "district.yaml", Text: []byte(text)}
-		_, err := admin.For(eng.Operator()).LoadDistricts(t.Context(), []source.File{file}, admin.LoadOptions{})
-		m.must(err)
+		m.load(text)
 	}
 
 	for line := range strings.SplitSeq("0 dan open plan=1 unit=land; 0 lea claim; "+story, "; ") {
@@ -233,6 +254,12 @@ func playMatter(t *testing.T, story string) *matter {
 		}
 	}
 	return m
+}
+
+func (m *matter) load(text string) {
+	file := source.File{Name: "district.yaml", Text: []byte(text)}
+	_, err := admin.For(m.engine.Operator()).LoadDistricts(m.Context(), []source.File{file}, admin.LoadOptions{})
+	m.must(err)
 }
 
 // do sends a command that is written "HOUR [DISTRICT/]ACTOR EVENT INPUT…". An event after "@" goes to the latest request.
@@ -257,6 +284,10 @@ func (m *matter) do(words []string) {
 		opened, err := client.OpenCase(m.Context(), engine.Opening{Procedure: "kiosk", Applicant: "001088000123", Command: cmd})
 		m.must(err)
 		m.number = opened.Number
+		return
+	case event == "leave": // from hour 8 to hour 32
+		leave := fmt.Sprintf(`leave: [{officer: %s, from: "2026-03-03", to: "2026-03-05"}]`, actor)
+		m.load(fmt.Sprintf(wardOfMatter, district) + leave)
 		return
 	case event == "ask":
 		cmd.Event = "request.ask"

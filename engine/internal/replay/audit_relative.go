@@ -117,6 +117,9 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 		return nil
 	}
 	past.Number = row.Number.String()
+	if state := ca.OtherRegister(district); state != nil {
+		past.Organisation = state.Timeline
+	}
 
 	for rec, err := range ca.Journal(record.KeyOf(row)) {
 		if err != nil {

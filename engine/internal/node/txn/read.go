@@ -319,8 +319,17 @@ func (cs *Cases) Predecessor(
 	}
 
 	builder := casefile.PredecessorBuilder{Number: number.String()}
-	_, err = WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step)
-	return builder.Predecessor(procedureName), err
+	if _, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step); err != nil {
+		return casefile.Predecessor{}, err
+	}
+
+	// The register is read last, so that it has all leave up to the end of that journal.
+	state, err := cs.registers.Refresh(ctx, key.District)
+	if err != nil {
+		return casefile.Predecessor{}, err
+	}
+	builder.Organisation = state.Timeline
+	return builder.Predecessor(procedureName), nil
 }
 
 // ReplacementOf says whether c was voided and another case counts from its receipt. The replacing case may be in the
