@@ -142,7 +142,11 @@ func TestTheHoursCoverEveryListedPass(t *testing.T) {
 }
 
 func TestTheAuditCountsEachPassOnce(t *testing.T) {
+	const chain = "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason"
 	for story, want := range map[string]int64{
+		chain: 1,
+		chain + "; 5 lea forward unit=roads reason; 6 ray forward unit=land reason": 2,
+
 		"1 lea leave; 49 lea case.transfer district=south reason":    1,
 		"1 lea leave; 40 dan withdraw; 41 dan open plan=1 unit=land": 0,
 	} {
