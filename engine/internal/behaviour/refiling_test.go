@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
+	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
@@ -279,6 +280,21 @@ func TestCopiesAndConfidentialCasesHaveNoPointers(t *testing.T) {
 			t.Errorf("%s: %d items", name, n)
 		}
 	}
+}
+
+func TestARefilingIsLinkedAfterARestore(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	k.refusedInEast()
+	s, err := sqlite.Open(t.Context(), sqlite.Config{Path: t.TempDir() + "/motcua.db", Mode: sqlite.Create, Virtual: true})
+	Must(t, err)
+	t.Cleanup(func() { _ = s.Close() })
+
+	restored := booths{City: AnotherNode(t, s, nil)}
+	_, _, err = backup.Restore(t.Context(), restored.Engine, k.MustBackUp(backup.Options{}).Store, backup.Options{})
+	Must(t, err)
+	restored.Approve()
+	restored.open("west", vendor.booth(), "east")
+	restored.CheckAudit()
 }
 
 func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
