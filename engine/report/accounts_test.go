@@ -91,8 +91,8 @@ func TestDistrictsAreSortedByMissedResultsAndPraisedForNone(t *testing.T) {
 	if got := doc.Districts[0].District + " " + doc.Districts[1].District; got != "shelving hamlet" {
 		t.Errorf("the first districts are %s", got)
 	}
-	// A case that is withdrawn before its due date is on time.
-	if got := fmt.Sprint(doc.Praised); got != "[brisk picky]" {
+	// A case that is withdrawn before its due date is on time, but earns no praise.
+	if got := fmt.Sprint(doc.Praised); got != "[brisk]" {
 		t.Errorf("praised: %s", got)
 	}
 	wantText(t, doc, "shelving 32 8/32", "brisk All 32 on time 32 32/32")

@@ -7,12 +7,12 @@ import (
 
 func TestWhichDistrictsArePraised(t *testing.T) {
 	doc := City{Districts: []DistrictCount{
-		{District: "twenty", Counts: Counts{OnTime: 20}},
-		{District: "nineteen", Counts: Counts{Received: 40, OnTime: 19}},
-		{District: "missed", Counts: Counts{OnTime: 500, Missed: 1}},
-		{District: "shelves", Counts: Counts{OnTime: 50}, AnyOverdue: 1, ResultOverdue: 1},
-		{District: "step-late", Counts: Counts{OnTime: 50}, AnyOverdue: 1, StepLate: 1},
-		{District: "passer", Counts: Counts{OnTime: 50, BuckPassing: 1}},
+		{District: "twenty", Counts: Counts{OnTime: 20, FirstPromiseKept: 20}},
+		{District: "nineteen", Counts: Counts{Received: 40, OnTime: 19, FirstPromiseKept: 19}},
+		{District: "missed", Counts: Counts{OnTime: 500, FirstPromiseKept: 500, Missed: 1}},
+		{District: "shelves", Counts: Counts{OnTime: 50, FirstPromiseKept: 50}, AnyOverdue: 1, ResultOverdue: 1},
+		{District: "step-late", Counts: Counts{OnTime: 50, FirstPromiseKept: 50}, AnyOverdue: 1, StepLate: 1},
+		{District: "passer", Counts: Counts{OnTime: 50, FirstPromiseKept: 50, BuckPassing: 1}},
 	}}
 	if got := fmt.Sprint(praisedIn(&doc, nil)); got != "[twenty step-late]" {
 		t.Errorf("praised = %s, want [twenty step-late]", got)
