@@ -82,7 +82,7 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	defer book.Close()
 	// One signature came 41 working hours late, and another has been due for 89.
 	for name, want := range map[string][]string{
-		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0"},
+		"Tổng hợp":         {"Tổng cộng", "3", "1", "2", "3", "1", "1", "0", "0"},
 		"Đơn vị và cán bộ": {"Lãnh đạo (nay là =Lãnh <đạo> &)", "1", "1", "130.00"},
 	} {
 		rows, err := book.GetRows(name)
@@ -111,7 +111,7 @@ func TestThePageTheMessageAndTheWorkbookAgree(t *testing.T) {
 	p.check(err)
 	defer book.Close()
 	for name, want := range map[string][]string{
-		"Tổng hợp":        {"Tổng cộng|3|2|0|2|2|1|1"},
+		"Tổng hợp":        {"Tổng cộng|3|2|0|2|2|1|1|0"},
 		"Báo cáo định kỳ": {"Tổng cộng||1|3|2|2|0|0|2|1|0", "|Cấp giấy phép|1|3|2|2|0|0|2|1|0"},
 		"Hồ sơ": { // five working days from Monday 16 November, and from Friday 4 December
 			overdue + "||Cấp giấy phép|Lãnh đạo|Ký|16/11/2026|23/11/2026|||1||||||1|1",
