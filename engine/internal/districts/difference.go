@@ -80,6 +80,8 @@ func (d *difference) missedChanges() (missed []time.Time, next time.Time) {
 	since := cmp.Or(d.district.Copy().At, d.at)
 	if d.isNewMember() { // it enters what was received before it existed, as by the wards that it continues
 		since = time.Time{}
+	} else if d.hasJustMerged() { // the pilots of its predecessors have covered it since then
+		missed = append(missed, since)
 	}
 
 	for _, instant := range d.keeper.StartsAndEnds(since) {
@@ -94,6 +96,12 @@ func (d *difference) missedChanges() (missed []time.Time, next time.Time) {
 		missed = []time.Time{{}}
 	}
 	return missed, next
+}
+
+// hasJustMerged reports whether the district is a member that has made no copy since it took over another.
+func (d *difference) hasJustMerged() bool {
+	org := d.district.Timeline.Latest()
+	return org.Membership() != nil && len(org.Continues()) > 0 && d.district.Copy().Position == 0
 }
 
 // isNewMember reports whether the district was created as a member, and has no copy yet.
