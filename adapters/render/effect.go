@@ -94,18 +94,24 @@ func (p *Printer) changeLines(d *admin.DistrictEffect) []string {
 	return lines
 }
 
-// EffectVersions returns each distinct change of version once, with the open cases of all its districts.
+// EffectVersions returns each distinct change of version once, with the open cases of all its districts. The end of a
+// procedure is one change, from the version of the first district.
 func EffectVersions(effect admin.Effect) (versions []admin.VersionChange) {
 	indexOf := map[admin.VersionChange]int{}
 	for _, district := range effect.Districts {
 		for _, version := range district.Versions {
 			key := version
 			key.OpenCases = 0
-			if _, isKnown := indexOf[key]; !isKnown {
-				indexOf[key] = len(versions)
-				versions = append(versions, key)
+			if key.To == 0 {
+				key.From = 0
 			}
-			versions[indexOf[key]].OpenCases += version.OpenCases
+
+			if i, isKnown := indexOf[key]; isKnown {
+				versions[i].OpenCases += version.OpenCases
+				continue
+			}
+			indexOf[key] = len(versions)
+			versions = append(versions, version)
 		}
 	}
 	return versions

@@ -43,3 +43,15 @@ func TestAnEffectIn130WardsFitsOnAScreen(t *testing.T) {
 		t.Errorf("the text has %d lines:\n%s", lines, text)
 	}
 }
+
+func TestAWithdrawalCountsTheOpenCasesOfAllVersionsTogether(t *testing.T) {
+	effect := admin.Effect{Districts: []admin.DistrictEffect{
+		{Versions: []admin.VersionChange{{Title: "Permit", From: 1, OpenCases: 2}}},
+		{Versions: []admin.VersionChange{{Title: "Permit", From: 2, OpenCases: 3}}},
+	}}
+
+	got := strings.Join(render.EffectNotes(effect, i18n.EN), "\n")
+	if want := "Open cases of Permit that must still be finished: 5"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
