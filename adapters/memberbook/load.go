@@ -86,6 +86,9 @@ func (l Loader) plan(ctx context.Context, files []source.File) (*plan, error) {
 		if m.file, err = l.export(ctx, m.id); err != nil {
 			return nil, err
 		}
+		if m.keepsTitle, err = l.hasFormerTitle(ctx, m); err != nil {
+			return nil, err
+		}
 	}
 	planned.fill()
 	return planned, nil

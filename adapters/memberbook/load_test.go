@@ -330,6 +330,18 @@ func TestAnOldWorkbookUndoesNoChangeOfStaff(t *testing.T) {
 	f.expectRefusal([]string{"Code,Title\n90,Xã Mới\n"}, "a, row 2: «Xã Mới» exists already")
 }
 
+func TestAnOldWorkbookRestoresNoReplacedValue(t *testing.T) {
+	const headings = "Code,Title,Classes,Desk address,Desk telephone,land_office\n"
+	const old = headings + "4,Xã Tân An,remote,1 phố Cũ,0900 000 100,4: Ủy ban\n"
+	f := newFixture(t)
+	f.mustLoad(old)
+	f.mustLoad(headings + "4,Phường Tân An,island,2 phố Mới,0900 000 200,4: Phòng Văn hóa\n")
+
+	if records, notes := f.mustLoad(old); records != 0 || strings.Count(notes, "has replaced it") != 5 {
+		t.Errorf("the old workbook adds %d records, and the notes are %q", records, notes)
+	}
+}
+
 func TestAnOldWorkbookUndoesNoMerger(t *testing.T) {
 	f := newFixture(t)
 	f.mustLoad(districtSheet, staffSheet)

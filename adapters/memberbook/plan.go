@@ -1,7 +1,6 @@
 package memberbook
 
 import (
-	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -42,6 +41,7 @@ type member struct {
 	id           string
 	isNew        bool
 	isDepartment bool
+	keepsTitle   bool                           // its row has a title that it has replaced
 	units        []organisation.StandardUnit    // those that a cell may name
 	file         *organisation.File             // for an existing district, the loader sets it between newPlan and fill
 	posts        map[string]row                 // the staff rows, by their path in the file
@@ -224,7 +224,7 @@ func (p *plan) checkIsNew(m *member) {
 	}
 }
 
-// fill writes the rows into the files. An empty cell changes nothing.
+// fill writes the rows into the files. An empty or outdated cell changes nothing.
 func (p *plan) fill() {
 	p.addAllStaff() // first, because it creates the units of departments
 
@@ -234,12 +234,12 @@ func (p *plan) fill() {
 			return
 		}
 
-		if title := m.row.cell(titleColumn); title != "" && title != m.file.Title.VI && title != m.file.Title.EN {
+		if title := m.row.cell(titleColumn); m.keepsTitle {
+			p.noteOutdated(m, title)
+		} else if m.isRenamed() {
 			m.file.Title = titleOf(title)
 		}
-		if classes := m.row.names(classesColumn); len(classes) > 0 {
-			m.file.Classes = classes
-		}
+		p.addClasses(m)
 		for i, heading := range m.row.headings {
 			if m.row.cells[i] != "" && isRoleColumn[heading] {
 				p.bind(m, strings.ToLower(heading.EN), m.row.cells[i])
@@ -247,6 +247,17 @@ func (p *plan) fill() {
 		}
 		p.addContact(m) // after the bindings, which say where a department's desk is
 		p.checkRoles(m)
+	}
+}
+
+// addClasses gives a district the classes of its row.
+func (p *plan) addClasses(m *member) {
+	classes := slices.Sorted(slices.Values(m.row.names(classesColumn)))
+	hasClasses := func(org *organisation.View) bool {
+		return slices.Equal(slices.Sorted(slices.Values(org.Classes())), classes)
+	}
+	if p.accepts(m, strings.Join(classes, ", "), hasClasses) {
+		m.file.Classes = m.row.names(classesColumn)
 	}
 }
 
@@ -264,9 +275,14 @@ func (p *plan) addContact(m *member) {
 	}
 
 	for _, id := range p.deskUnits(m) {
-		unit := m.unitInFile(id)
-		unit.Address = cmp.Or(address, unit.Address)
-		unit.Phone = cmp.Or(phone, unit.Phone)
+		hasAddress := func(org *organisation.View) bool { return org.Unit(id) != nil && org.Unit(id).Address == address }
+		if p.accepts(m, address, hasAddress) {
+			m.unitInFile(id).Address = address
+		}
+		hasPhone := func(org *organisation.View) bool { return org.Unit(id) != nil && org.Unit(id).Phone == phone }
+		if p.accepts(m, phone, hasPhone) {
+			m.unitInFile(id).Phone = phone
+		}
 	}
 }
 
@@ -343,6 +359,11 @@ func (p *plan) bind(m *member, role, cell string) {
 	} else {
 		unit = office.id + ":" + unit
 	}
+	isBound := func(org *organisation.View) bool { return slices.Equal(org.BoundUnits("", role), []string{unit}) }
+	if !p.accepts(m, cell, isBound) {
+		return
+	}
+
 	m.file.Roles = slices.DeleteFunc(m.file.Roles, func(b organisation.Binding) bool { return b.Role == role })
 	m.file.Roles = append(m.file.Roles, organisation.Binding{Role: role, Units: []string{unit}})
 }

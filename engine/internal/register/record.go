@@ -164,6 +164,9 @@ func Changes(records []Record) []Change {
 		}
 		changes[i] = Change{Record: rec, Before: bodies[about]}
 		bodies[about] = rec.Body
+		if rec.Title != "" { // the first title has no record of its own
+			bodies[subject{kind: TitleKind}] = rec.Title
+		}
 	}
 	return changes
 }
