@@ -250,6 +250,22 @@ func TestDeploymentKeepsTheRangeOfACalendarWithCases(t *testing.T) {
 	})
 }
 
+func TestDeploymentAddsItsClosuresToTheCalendarThatIsKept(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		opening := engine.Opening{Procedure: "licence"}
+		Must(d.T, ErrOf(d.city.AsOfficer("borough", "alice").OpenCase(d.Context(), opening)))
+
+		const storm = "closures: [{date: '2026-11-16', title: Storm}]\nrevision:"
+		d.start(d.files(2, 1, "2026-12-31", "2026-11-30", "revision:", storm), 1, "must still cover")
+
+		exported, err := admin.For(d.city.InDistrict(d.keeper)).DistrictFile(d.Context())
+		Must(d.T, err)
+		if !strings.Contains(exported.File, "2026-11-16") {
+			d.Errorf("the closure is missing from\n%s", exported.File)
+		}
+	})
+}
+
 func TestDeploymentAddsNoDaysThatAScheduledCalendarLacks(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		scheduled, err := source.Calendar("plain.yaml", []byte(Replaced(ownCalendar, `edition: "1"`, `edition: "2"`)))

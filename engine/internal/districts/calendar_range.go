@@ -1,7 +1,6 @@
 package districts
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -85,7 +85,7 @@ func (o *organisations) rangeObjection(file *checkedFile, district *register.Sta
 }
 
 // checkRange refuses a file whose calendar is shorter than one on which cases of its lineage count, or adds days that a
-// scheduled calendar would take away again. A file that yields gets the calendar in force instead.
+// scheduled calendar would take away again. A file that yields keeps the base calendar in force.
 func (o *organisations) checkRange(file *checkedFile) error {
 	for _, district := range append([]string{file.District}, o.allContinued(file.File)...) {
 		state := o.register(district)
@@ -103,13 +103,50 @@ func (o *organisations) checkRange(file *checkedFile) error {
 		if file.standard != nil { // a member has no choice of calendar
 			return file.refusal("province", why)
 		}
-		refusal := file.conflict("calendar", why)
-		file.calendar = state.LatestCalendar()
-		file.SessionsFrom = 0
-		file.overrides, err = overridesOf(state)
-		if err := cmp.Or(refusal, err); err != nil {
+		if err := file.conflict("calendar", why); err != nil {
+			return err
+		}
+		if err := o.service.keepBaseCalendar(file, state); err != nil {
 			return err
 		}
 	}
 	return errmap.Wrap(o.err)
+}
+
+// keepBaseCalendar lays a file's own hours and days off over the base calendar of a register. If that base is no longer
+// available, or they do not fit it, the whole calendar stays as it is.
+func (svc *Service) keepBaseCalendar(file *checkedFile, state *register.State) (err error) {
+	file.calendar = state.LatestCalendar()
+	file.overrides, err = overridesOf(state)
+	if err != nil {
+		return err
+	}
+
+	if cal := svc.onBaseInForce(state, file.overrides.Name, file.Overrides()); cal != nil {
+		file.calendar = cal
+		file.overrides.Version = cal.Version()
+		file.overrides.Overrides = file.Overrides()
+		return nil
+	}
+	file.SessionsFrom = 0
+	file.warnOfKept("calendar", i18n.T("the file's own hours and days off are not applied either; correct the calendar"))
+	return nil
+}
+
+// onBaseInForce returns the base calendar of a register with other overrides, or nil if it cannot be built.
+func (svc *Service) onBaseInForce(state *register.State, name string, overrides calendar.Overrides) *calendar.Calendar {
+	base, _, err := svc.findBaseCalendar(&organisation.File{District: state.District, Calendar: name}, nil)
+	if err != nil {
+		return nil
+	}
+	found, current := base.Data(), state.LatestCalendar().Data()
+	if found.Edition != current.Edition || found.From != current.From || found.To != current.To {
+		return nil
+	}
+
+	cal, err := base.WithOverrides(overrides)
+	if err != nil {
+		return nil
+	}
+	return cal
 }
