@@ -179,6 +179,21 @@ func TestDeploymentRollsBackANewRole(t *testing.T) {
 	})
 }
 
+func TestDeploymentStillOffersTheRoleOfAReplacedVersion(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		bound := []string{"clerk: [desk]", "clerk: [desk], checker: [desk]", "[clerk]", "[clerk, checker]"}
+		d.start(d.files(2, 2, append(bound, withChecker...)...), 2, "")
+		Must(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(3, 3))}))
+		d.wantVersion(3)
+
+		borough, err := d.city.InDistrict("borough").District(d.Context())
+		Must(d.T, err)
+		if borough.Roles["checker"] != "Checker" {
+			d.Errorf("the roles are %v", borough.Roles)
+		}
+	})
+}
+
 func TestDeploymentYieldsToAWithdrawal(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2), 2, "")

@@ -219,16 +219,21 @@ type cachedDistrict struct {
 
 // CachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
 // it, and it grows with the procedures, so it is cached for as long as the register, the names and runs are the same.
-func (s *Source) CachedResponse(district *presenter.District, runs []*source.Summary) view.District {
+func (s *Source) CachedResponse(
+	ctx context.Context, district *presenter.District, runs []*source.Summary,
+) (view.District, error) {
 	key := districtKey{district: district.Register.District, lang: district.Lang}
 	if cached, ok := s.districtCache.Get(key); ok {
 		hasSameDistrict := cached.register == district.Register && cached.names == district.Names
 		if hasSameDistrict && slices.Equal(cached.runs, runs) {
-			return cached.doc
+			return cached.doc, nil
 		}
 	}
 
 	doc := district.Document(runs)
+	if err := s.addFormerRoles(ctx, district, &doc); err != nil {
+		return view.District{}, err
+	}
 
 	// The wards of a province have equal procedures, so they share one list.
 	last, isKnown := s.lastProcedures.Get(district.Lang)
@@ -238,5 +243,29 @@ func (s *Source) CachedResponse(district *presenter.District, runs []*source.Sum
 	s.lastProcedures.Put(district.Lang, doc.Procedures)
 
 	s.districtCache.Put(key, &cachedDistrict{doc: doc, register: district.Register, names: district.Names, runs: runs})
-	return doc
+	return doc, nil
+}
+
+// addFormerRoles adds the titles of the roles that are still bound, and that only replaced versions need. An open case
+// may wait for such a role, so an administrator must be able to give it to somebody.
+func (s *Source) addFormerRoles(ctx context.Context, district *presenter.District, doc *view.District) error {
+	for _, run := range doc.Procedures {
+		for _, version := range district.Register.Timeline.Versions(run.Procedure) {
+			if version == 0 || version == run.Version {
+				continue
+			}
+			former, err := s.Node.Machines.Summary(ctx, run.Procedure, version)
+			if err != nil {
+				return errmap.Wrap(err)
+			}
+
+			for _, need := range former.RoleNeeds {
+				isBound := len(district.Organisation().BoundUnits(run.Procedure, need.Role)) > 0
+				if isBound && need.Office == "" && doc.Roles[need.Role] == "" {
+					doc.Roles[need.Role] = need.Title.In(district.Lang)
+				}
+			}
+		}
+	}
+	return nil
 }
