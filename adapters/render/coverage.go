@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // coverageText returns the verdict, and a line for each exception, vacancy and class.
@@ -53,5 +54,11 @@ func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 
 func (p *Printer) vacancyLine(v admin.VacantRole) string {
 	procedures := p.Say("%d {procedure|procedures}", len(v.Procedures))
-	return p.Say("Nobody is “%s”, for %s: %s", v.Title, procedures, p.places(v.DistrictTitles))
+	places := p.places(v.DistrictTitles)
+	// Staff are given the rank, which the title of such a role does not name.
+	if rank, body := procedure.SplitRole(v.Role); body != "" {
+		return p.Say("Nobody is “%s” (the role «%s» in the unit of «%s»), for %s: %s",
+			v.Title, rank, body, procedures, places)
+	}
+	return p.Say("Nobody is “%s”, for %s: %s", v.Title, procedures, places)
 }

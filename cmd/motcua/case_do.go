@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -94,6 +95,10 @@ func (s *session) nameHolder(ctx context.Context, id string, refusal *casefile.R
 		who = cmp.Or(holder.OfficerName, *holder.Officer) + ", " + who
 	}
 	refusal.Reason = i18n.T("%s; the case is with %s", refusal.Reason, who)
+	if holder.Vacant && holder.Role != organisation.AnyRole {
+		rank, _ := procedure.SplitRole(holder.Role)
+		refusal.Reason = i18n.T("%s, which needs somebody with the role «%s»", refusal.Reason, rank)
+	}
 }
 
 func caseExtendCmd(app *app) *cobra.Command {
