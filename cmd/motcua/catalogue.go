@@ -27,8 +27,33 @@ func catalogueListCmd(app *app) *cobra.Command {
 		Short: app.Say("List the published versions and the districts that run them"),
 		Args:  cobra.NoArgs,
 		RunE: withSession(app.openCatalogue, func(ctx context.Context, s *session, _ []string) error {
-			return app.PrintResult(s.Procedures(ctx))
+			catalogue, err := s.Procedures(ctx)
+			if err != nil {
+				return err
+			}
+
+			defer s.adviseNewerShipped(catalogue)
+			return app.Print(catalogue)
 		}),
+	}
+}
+
+// adviseNewerShipped names the shipped procedures that a catalogue has only in earlier versions, as after an upgrade.
+func (s *session) adviseNewerShipped(catalogue view.Catalogue) {
+	highest := map[string]int{}
+	for _, published := range catalogue.Procedures {
+		highest[published.Procedure] = max(highest[published.Procedure], published.Version)
+	}
+
+	for _, name := range procedures.Names() {
+		if highest[name] == 0 {
+			continue
+		}
+		text, _ := procedures.Load(name) // a shipped procedure is known and valid
+		shipped, _, _ := source.Parse(name, text)
+		if shipped.Version > highest[name] {
+			s.advise("This program has a newer version: motcua catalogue adopt %s@%d", name, shipped.Version)
+		}
 	}
 }
 
