@@ -68,7 +68,10 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 		return i18n.T("the new version has no step «%s»; map the step if it was renamed, or else the case must complete it first", was.Title)
 	}
 
-	isSameStep := is.Owner == was.Owner && is.WaitsFor == was.WaitsFor && is.Task == was.Task && is.At == was.At
+	if is.Owner != was.Owner {
+		return i18n.T("in the new version, «%s» belongs to the role «%s» instead of «%s»", was.Title, is.Owner, was.Owner)
+	}
+	isSameStep := is.WaitsFor == was.WaitsFor && is.Task == was.Task && is.At == was.At
 	if !isSameStep || opensMore(is, was) {
 		return i18n.T("in the new version, «%s» has another holder or waits for something else", was.Title)
 	}

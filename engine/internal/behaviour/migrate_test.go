@@ -139,7 +139,7 @@ func TestACaseThatDoesNotFitStaysBehind(t *testing.T) {
 		{"silence", "", 0, "must still pass «Sign»"},
 		{"a review", "pass", 0, "requires a step that the case has not been through"},
 		{"a review", "", 0, "1 case would migrate"},
-		{"desk signs", "pass", 0, "has another holder"},
+		{"desk signs", "pass", 0, "belongs to the role «desk» instead of «boss»"},
 		{"a recall", "pass", 1, "«Recall» would happen by itself at once"},
 		{"a new fact", "", 0, "relies on «Urgent»"},
 		{"a text size", "", 0, "«Size» is removed or has another type"},
