@@ -65,6 +65,7 @@ func (c *Case) applyEndInPlace(e *Entry) {
 	c.Voided = e.Kind == Voided
 	c.TransferredTo = e.TransferredTo
 	c.fold.endingBreaksFirstPromise = e.BreaksFirstPromise
+	c.fold.leftLate = c.IsTransferred() && c.HasMissedLimit() && e.Rules >= applicationEdition
 	c.Suspension = Suspension{}
 	c.fold.parentMove = ""
 
