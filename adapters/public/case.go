@@ -148,9 +148,10 @@ func (req *request) showCase(own *ownCase) error {
 	// A confidential case has no slips here, so what it has ready may be a refusal.
 	page.IsGranted = own.Status == applicant.Ready && !page.IsRefused && !own.IsConfidential
 
-	// Both dates are nil if no time limit runs. Once the case is ready or has ended, the first promise is of no use.
+	// Promised is nil if no time limit runs. Once the case is ready or has ended, the first promise is of no use.
 	hasNewDate := own.Promised != nil && own.FirstPromised != nil && !own.Promised.Equal(*own.FirstPromised)
-	if isUnderWay && hasNewDate {
+	isLateWithoutDate := own.Late && own.Promised == nil
+	if isUnderWay && (hasNewDate || isLateWithoutDate) {
 		page.FirstPromised = req.due(&own.Case, own.FirstPromised, now)
 	}
 
