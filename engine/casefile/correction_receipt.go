@@ -162,10 +162,12 @@ func (c *Case) statedReceipt() time.Time {
 
 // keptStart returns the earlier time from which a run of a timer that the draft starts is counted, or zero. A first
 // run that reception starts counts from the receipt. Any other run may count from when the applicant came.
-func (d *env) keptStart(e *Entry, run int) time.Time {
+func (d *env) keptStart(e *Entry, timer string, run int) time.Time {
 	switch {
 	case run == 1 && !d.c.Started():
 		return d.c.Predecessor.Receipt
+	case run == 1 && d.c.isReception(e) && d.countsFromArrival(e) && !d.m.IsPeriod(timer):
+		return d.c.Arrived
 	case run == 1 && d.c.isReception(e):
 		return calendar.Sooner(d.c.statedReceipt(), d.unmatchedReceipt())
 	}
