@@ -91,7 +91,7 @@ func TestOnlyTheProvinceChangesMoreOfAMemberThanItsPeople(t *testing.T) {
 		"their start":  reed + `sessions_from: "2026-03-01"`,
 		"a day off":    reed + stormDay,
 		"a worked day": reed + `worked: [{date: "2026-03-07", for: "2026-04-30", title: Swap}]`,
-		"a year":       reed + "announced: [2027]",
+		"a year":       reed + "announced: [2026]",
 		"a class":      reed + "classes: [remote]",
 		"the title":    reed + "title: Rush",
 		"the code":     reed + "code: H9.9",
