@@ -288,13 +288,14 @@ func TestWhatATransferRefuses(t *testing.T) {
 func TestAVoidedSuccessorDoesNotCancelTheFirstPromise(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", nil)
+		want := k.CaseOf("east", first).FirstPromise.Due
 		second := k.transfer("east", first, "west")
 		Must(t, k.do("west", second, engine.Void, anyReason))
 		Must(t, ErrOf(k.AsOfficer("west", "son").Do(t.Context(), second, engine.Command{Event: engine.Confirm})))
 		time.Sleep(48 * time.Hour)
 		Must(t, k.RunOnce(t.Context()))
 
-		again, want := k.CaseOf("east", k.open("east", nil)), k.CaseOf("east", first).FirstPromise.Due
+		again := k.CaseOf("east", k.open("east", nil))
 		if len(again.Trail) != 1 || !again.FirstPromise.Due.Equal(want) {
 			t.Errorf("the refiling has the trail %v and the first promise %v, want one case and %v", again.Trail, again.FirstPromise.Due, want)
 		}

@@ -25,10 +25,10 @@ var voucherTexts = map[casefile.Voucher]i18n.Text{
 	casefile.VouchedByOffice:        i18n.T("on the office's word"),
 }
 
-// firstPromise describes the first promise, or returns nil if the case has none. It needs History.
+// firstPromise describes the first promise. It is nil if the case has none or has passed it on. It needs History.
 func (c *Case) firstPromise() *view.FirstPromise {
 	promise := c.History.FirstPromise()
-	if promise == nil {
+	if promise == nil || promise.Status == "" {
 		return nil
 	}
 
