@@ -106,6 +106,19 @@ func (o *overview) totalsOfOthers(ctx context.Context) (map[string][]*total, err
 	return others.totals, nil
 }
 
+// isScopedToDistrict reports whether the overview was asked for one district, or is read from the audit copy of one.
+// Both must show only the buck-passing that names the district.
+func (o *overview) isScopedToDistrict(ctx context.Context) (bool, error) {
+	if o.Within != "" {
+		return true, nil
+	}
+	if len(o.doc.Districts) != 1 {
+		return false, nil
+	}
+	info, err := o.BackupInfo(ctx)
+	return info.ForAudit, err
+}
+
 // setPassedInAll replaces the sums of the districts' buck-passing, which lack chains and may have a case twice.
 func (o *overview) setPassedInAll(passed passedCases) {
 	period, weeks := o.sumCounts(passed.countsFor())
