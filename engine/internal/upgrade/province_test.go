@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -137,6 +138,11 @@ func (in *installation) checkTransfers(t *testing.T) {
 	printed, err := in.in("town/successor", "my").ReceiptCode(t.Context(), in.want.Cases["town/successor"])
 	must(t, err)
 	equal(t, "the receipt that the last desk prints", printed, first)
+
+	found, err := in.in("town/successor", "my").Cases(t.Context(), view.Query{Text: first.Number})
+	must(t, err)
+	isLast := func(c view.ListedCase) bool { return c.Number == in.want.Cases["town/successor"] }
+	equal(t, "the number on that receipt finds the last case", slices.ContainsFunc(found.Cases, isLast), true)
 
 	holder, err := applicant.WithReceipt(t.Context(), in.eng, first.Number, first.Code)
 	must(t, err)

@@ -33,6 +33,7 @@ type builder struct {
 	logCount     int               // how many logs are merged
 	search       store.SearchTerms // the parsed Query.Text, or else one of Query.Values
 	office       string            // what precedes the day, if Query.Text is a number
+	successors   []store.Key       // the cases to which the case with that number was transferred
 	directBudget int               // how many more cases a text search may load without summaries
 	receivers    []string          // the logs of the lineage of ReportFilter.TakenInBy
 	passers      []string          // the lineage for which ReportFilter.PassedIn counts, or nil for the total
@@ -132,6 +133,9 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	}
 
 	collectLog := b.prepareCollector()
+	if err := b.findSuccessors(ctx); err != nil {
+		return err
+	}
 	for _, log := range logs {
 		if err := collectLog(ctx, log); err != nil {
 			return err
