@@ -488,6 +488,9 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 		}
 		return d.Title.In(r.Lang) + r.Say(", edition ") + d.Edition
 	}
+	if edition(old) == edition(now) { // a release may reword an edition
+		return r.Say("indicators revised: %s", edition(now))
+	}
 	return r.nowAndBefore(r.Say("indicators"), edition(old), edition(now))
 }
 
