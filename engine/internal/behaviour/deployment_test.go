@@ -191,6 +191,13 @@ func TestDeploymentStillOffersTheRoleOfAReplacedVersion(t *testing.T) {
 		if borough.Roles["checker"] != "Checker" {
 			d.Errorf("the roles are %v", borough.Roles)
 		}
+
+		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Withdraw: true}))
+		borough, err = d.city.InDistrict("borough").District(d.Context())
+		Must(d.T, err)
+		if borough.Roles["checker"] != "Checker" {
+			d.Errorf("after the withdrawal of the whole procedure, the roles are %v", borough.Roles)
+		}
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -246,21 +247,27 @@ func (s *Source) CachedResponse(
 	return doc, nil
 }
 
-// addFormerRoles adds the titles of the roles that are still bound, and that only replaced versions need. An open case
-// may wait for such a role, so an administrator must be able to give it to somebody.
+// addFormerRoles adds the titles of the roles that are still bound, and that only replaced or withdrawn versions need.
+// An open case may wait for such a role, so an administrator must be able to give it to somebody.
 func (s *Source) addFormerRoles(ctx context.Context, district *presenter.District, doc *view.District) error {
-	for _, run := range doc.Procedures {
-		for _, version := range district.Register.Timeline.Versions(run.Procedure) {
-			if version == 0 || version == run.Version {
+	published, err := s.Node.Machines.AllVersions(ctx)
+	if err != nil {
+		return errmap.Wrap(err)
+	}
+
+	org := district.Organisation()
+	for _, name := range slices.Sorted(maps.Keys(published)) {
+		for _, version := range district.Register.Timeline.Versions(name) {
+			if version == 0 || version == org.Version(name) {
 				continue
 			}
-			former, err := s.Node.Machines.Summary(ctx, run.Procedure, version)
+			former, err := s.Node.Machines.Summary(ctx, name, version)
 			if err != nil {
 				return errmap.Wrap(err)
 			}
 
 			for _, need := range former.RoleNeeds {
-				isBound := len(district.Organisation().BoundUnits(run.Procedure, need.Role)) > 0
+				isBound := len(org.BoundUnits(name, need.Role)) > 0
 				if isBound && need.Office == "" && doc.Roles[need.Role] == "" {
 					doc.Roles[need.Role] = need.Title.In(district.Lang)
 				}
