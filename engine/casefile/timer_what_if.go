@@ -157,6 +157,9 @@ type recordedRun struct {
 	isWait   bool      // it is a visit in which the case waited
 	stays    []*Entry  // of a visit: the moves that stayed in its state
 
+	// acceptsTransfer means that the visit began with the acceptance of a case that counts from its arrival.
+	acceptsTransfer bool
+
 	// isUnknown means that the tried version has no such state or timer, or a limit that the journal cannot determine.
 	// WouldBeLate then equals WasLate.
 	isUnknown bool
@@ -305,6 +308,7 @@ func (w *whatIfCounter) noteStart(e *Entry, change *sla.Change, previous *record
 	if run.Timer == sla.Step {
 		run.State = w.stateEntered(e)
 		run.isWait = e.Wait != ""
+		run.acceptsTransfer = w.c.isReception(e) && w.countsFromArrival(e)
 	}
 	w.runs = append(w.runs, run)
 	w.choose(run, e, change.Limit)
@@ -461,13 +465,18 @@ func (w *whatIfCounter) runOverVisits(index int) {
 			if start.IsZero() {
 				continue
 			}
+			startSeq := visit.seq
+			if visit.acceptsTransfer && slices.Contains(declared.Starts, visit.State) {
+				start, startSeq = w.c.Arrived, 1
+			}
+
 			// The journal may lack this timer, so the run gets the extensions of the recorded runs of timers that
-			// started with this visit or later.
+			// started with it or later.
 			run = &recordedRun{
 				WhatIfRun:  WhatIfRun{Timer: declared.Name},
 				timer:      sla.Timer{Started: start},
 				tried:      visit.timerLimits[index],
-				extensions: timerExtensionsSince(recorded, visit.seq),
+				extensions: timerExtensionsSince(recorded, startSeq),
 			}
 			w.runs = append(w.runs, run)
 		}
