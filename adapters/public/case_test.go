@@ -32,6 +32,17 @@ func TestTheCasePageSaysWhatToDo(t *testing.T) {
 	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is overdue").expectNone("is being processed")
 }
 
+func TestALateCaseWithoutADueDateShowsItsFirstPromise(t *testing.T) {
+	f := newEmptyFixture(t)
+	f.load(ward, map[string]string{"permit": strings.Replace(permit, "stops: [collect,", "stops: [sign, collect,", 1)})
+	receipt := f.receive("Đỗ Minh")
+	f.move(receipt.Number, "an", "submit", nil)
+	f.visit("").scan(receipt).expect(http.StatusOK).expectNone("Ngày hẹn trước là")
+
+	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 14)))
+	f.visit("").scan(receipt).expect(http.StatusOK, "Ngày hẹn trước là", "23/11")
+}
+
 func TestAnApologyReachesTheApplicant(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
