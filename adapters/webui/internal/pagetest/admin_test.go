@@ -323,7 +323,8 @@ func TestAWardIsAdministeredInTheBrowser(t *testing.T) {
 	b.Inspect("admin")
 
 	b.Submit("Nhập lịch nghỉ 2027")
-	b.Type("Ngày nghỉ", "1/1 Tết Dương lịch\n4/2 đến 12/2: Tết Nguyên đán\n16/4 Lễ\n30/4 Lễ\n2/9 Lễ\n24/11 Lễ")
+	b.Type("Ngày nghỉ", "1/1 Tết Dương lịch\n4/2 đến 12/2: Tết Nguyên đán\n"+
+		"16/4 Lễ\n30/4 Lễ\n3/5 Lễ\n2/9 Lễ\n3/9 Lễ\n24/11 Lễ")
 	b.Type("Ngày làm bù", "20/02 làm bù cho 12/02")
 	b.Submit("Xem trước")
 	b.Submit("Xác nhận")
