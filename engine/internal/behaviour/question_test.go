@@ -1,7 +1,6 @@
 package behaviour
 
 import (
-	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -120,28 +119,6 @@ func TestOnlyTheAskedOfficeReadsTheQuestion(t *testing.T) {
 			t.Errorf("after the erasure, %s reads %q and %q", name, c.Question, c.QuestionNote)
 		}
 		q.CheckAudit()
-	}
-}
-
-func TestTheReasonOfAnApologyIsNoQuestion(t *testing.T) {
-	licence := Replaced(askingLicence, "Consult, to:", "Consult, needs: [reason, promised], at_most: 1, issues: apology, to:")
-	licence = Replaced(licence, "data: {", "data: {promised: {type: date, title: Ngày hẹn | New date}, ")
-	q := newQuestioningOf(t, licence, "brigade:prevention", "answers: [ward]\n")
-
-	input := map[string]any{engine.KeyReason: "We must ask another office", "promised": "2026-05-04"}
-	consult := engine.Command{Event: "consult", Actor: "chi", Input: input}
-	options, err := q.AsOfficer("ward", "chi").InLanguage(i18n.EN).Options(t.Context(), q.parent, consult)
-	Must(t, err)
-	form, err := json.Marshal(options)
-	Must(t, err)
-	if text := string(form); !strings.Contains(text, "applicant will read") || strings.Contains(text, "your question") {
-		t.Errorf("the form does not ask for a reason for the applicant alone: %s", text)
-	}
-
-	Must(t, q.do("ward", q.parent, consult))
-	request := q.Row("ward", q.parent).Children[1]
-	if got := q.shownTo("brigade", "an", request.ID).Question; got != "" {
-		t.Errorf("the brigade reads the question %q, want none", got)
 	}
 }
 

@@ -175,15 +175,11 @@ func (c *Case) changedRequest(entry *casefile.Entry) string {
 	return text
 }
 
-// questionHelp tells an officer that other offices will read the reason, if an option can ask for an opinion. The
-// reason of an apology is no question, because the applicant reads it.
+// questionHelp tells an officer that other offices will read the reason, if an option can ask for an opinion.
 func (c *Case) questionHelp(option *casefile.Option) string {
 	asks := option.Event == casefile.EventRequestAsk
 	if move := option.Move; move != nil && !slices.Equal(option.By, []string{procedure.ByApplicant}) {
-		asks = slices.ContainsFunc(move.Branches, func(branch procedure.Branch) bool {
-			apologises := slices.Contains(slices.Concat(move.Issues, branch.Issues), procedure.Apology)
-			return c.opensOpinion(branch) && !apologises
-		})
+		asks = slices.ContainsFunc(move.Branches, c.opensOpinion)
 	}
 	return textIf(asks, c.say("Each office that is asked for its opinion will read this as your question."))
 }

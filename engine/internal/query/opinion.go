@@ -91,11 +91,9 @@ func askingEntry(entries []casefile.Entry, request *casefile.Case) *casefile.Ent
 }
 
 // putsQuestion reports whether an entry that asks for an opinion has a reason which an officer wrote for the asked
-// office. Before rules edition 6, no form said that another office would read it. The reason of an apology is written
-// for the applicant.
+// office. Before rules edition 6, no form said that another office would read it.
 func putsQuestion(entry *casefile.Entry) bool {
-	apologises := slices.Contains(entry.Issued, procedure.Apology)
-	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero() && !apologises
+	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero()
 }
 
 // answerFiles lists the files with which a child has answered, if it is an opinion and the caller may open them.
