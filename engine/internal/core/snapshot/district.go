@@ -258,7 +258,8 @@ func (s *Source) addFormerRoles(ctx context.Context, district *presenter.Distric
 	org := district.Organisation()
 	for _, name := range slices.Sorted(maps.Keys(published)) {
 		for _, version := range district.Register.Timeline.Versions(name) {
-			if version == 0 || version == org.Version(name) {
+			isStored := slices.Contains(published[name], version) // a trial's store lacks the former versions
+			if !isStored || version == org.Version(name) {
 				continue
 			}
 			former, err := s.Node.Machines.Summary(ctx, name, version)
