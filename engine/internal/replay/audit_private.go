@@ -159,7 +159,7 @@ func senderOf(entries []casefile.Entry, value casefile.Commitment) (casefile.Cas
 		for _, request := range entry.ChildRequests {
 			children[request.ID] = casefile.CaseRef{District: request.District, Case: request.ID}
 		}
-		if !slices.Contains(slices.Collect(maps.Values(record.Commitments(entry))), value) {
+		if !commitsTo(entry, value) {
 			continue
 		}
 
@@ -172,6 +172,12 @@ func senderOf(entries []casefile.Entry, value casefile.Commitment) (casefile.Cas
 		break
 	}
 	return casefile.CaseRef{}, nil
+}
+
+func commitsTo(entry *casefile.Entry, value casefile.Commitment) bool {
+	commitments := record.Commitments(entry)
+	hasValue := func(name string) bool { return commitments[name] == value }
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(commitments)), hasValue)
 }
 
 // readableJournal returns the entries of a relative. There are none if the store lacks the case, or if its journal is
