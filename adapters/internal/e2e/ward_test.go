@@ -195,7 +195,10 @@ func (w *wardStory) enterNextYear() {
 	saturday := time.Date(year, time.June, 14, 0, 0, 0, 0, time.UTC)
 	saturday = saturday.AddDate(0, 0, int(time.Saturday-saturday.Weekday()))
 	monday := saturday.AddDate(0, 0, 2).Format("02/01")
-	w.administer("/admin/year?year="+strconv.Itoa(year), "Ngày nghỉ", monday+" Hội làng", "Ngày làm bù", saturday.Format("02/01")+" làm bù cho "+monday)
+	const statutory = "1/1 Lễ\n4/2 đến 10/2: Tết\n16/4 Lễ\n30/4 Lễ\n3/5 Lễ\n2/9 Lễ\n3/9 Lễ\n24/11 Lễ\n"
+	w.administer("/admin/year?year="+strconv.Itoa(year),
+		"Ngày nghỉ", statutory+monday+" Hội làng",
+		"Ngày làm bù", saturday.Format("02/01")+" làm bù cho "+monday)
 	w.admin.Expect("1 ngày làm bù")
 }
 
