@@ -180,7 +180,10 @@ func (c *naiveCase) noteDueDates(e *casefile.Entry) {
 	for _, k := range c.Timers {
 		c.firstPromised[k.Name] = calendar.Sooner(c.firstPromised[k.Name], calendar.Sooner(k.FirstDue, k.Due))
 		isLater := k.Due.After(cmp.Or(c.legal[k.Name], k.FirstDue)) || e.Kind == casefile.Recomputed
-		c.hasOwnWord = c.hasOwnWord || (isOwnWord && isLater)
+		// A move from one wait into another shows no new date, and whoever ends the second cannot vouch for the first.
+		before := c.runs[[2]any{k.Name, k.Run}]
+		joinsWaits := e.Kind == casefile.Moved && before.Paused() && k.Paused()
+		c.hasOwnWord = c.hasOwnWord || (isOwnWord && (isLater || joinsWaits))
 		c.legal[k.Name] = cmp.Or(k.Due, c.legal[k.Name])
 	}
 }
