@@ -125,6 +125,7 @@ func (w *world) delay(s step) {
 	}
 
 	if w.fault == stopped {
+		w.mail.forgetFailures() // a stopped server cannot know whether the mail server stayed down
 		w.restart(step("restart").with("after", s.get("for")))
 	} else {
 		w.pass(0) // the first attempt precedes every timer

@@ -83,6 +83,12 @@ func (m *mailServer) setMode(to mode) {
 	m.mode, m.failingSince = to, time.Time{}
 }
 
+func (m *mailServer) forgetFailures() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.failingSince = time.Time{}
+}
+
 func (m *mailServer) firstFailure() time.Time {
 	m.mu.Lock()
 	defer m.mu.Unlock()
