@@ -268,6 +268,12 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 		cmd.Request.Due = msg.Entry.Request.Due
 	case notice.Reopens:
 		cmd.Event = casefile.EventParentReopened
+		if err := co.cases.Send(ctx, child, cmd, msg.Entry.At, nil); err != nil {
+			return ignoreNotFound(err)
+		}
+		// A request that counts again has missed the corrections of the time in which it did not, even if it was open.
+		_, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At)
+		return ignoreNotFound(err)
 	default:
 		// The notice may end the child, and a child that has ended takes no corrections from its parent. So any that
 		// are still on their way are sent first.
