@@ -329,6 +329,9 @@ func (w *whatIfCounter) noteNewLimit(e *Entry, change *sla.Change, run *recorded
 	case sla.Correct:
 		w.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 		run.replaced = nil
+		if w.m == nil && change.BaseLimit == change.Limit { // the recorded limit now includes them; see refitRest
+			run.extensions = nil
+		}
 	case sla.Migrate:
 		run.replaced = append(run.replaced, replacedLimit{run.recorded, e})
 		run.recorded = change.BaseLimit
