@@ -299,12 +299,19 @@ func (d *decider) chooseShareAgain(entry *Entry) error {
 	changesTotal := slices.ContainsFunc(entry.TimerChanges, func(t sla.Change) bool {
 		return t.Timer == total && t.Kind == sla.Correct
 	})
-	if index == d.c.Visit.LimitIndex && !changesTotal {
+	keepsShare := index == d.c.Visit.LimitIndex
+	if keepsShare && !changesTotal {
 		return nil
 	}
 
-	base := d.allowedOf(share, d.draftTimer(entry, total), d.c.Visit.Started)
-	base = d.counter().LeftOf(base, d.c.Visit.Balance)
+	var base sla.Limit
+	newTotal := d.draftTimer(entry, total)
+	if keepsShare && !d.isBeforeEdition6() {
+		base = d.shareOfNewTotal(share, d.baseLimit(&d.c.Visit), d.c.DeclaredTimer(total), newTotal)
+	} else {
+		base = d.counter().LeftOf(d.allowedOf(share, newTotal, d.c.Visit.Started), d.c.Visit.Balance)
+	}
+
 	step := d.draftTimer(entry, sla.Step)
 	oldDue, err := d.counter().LimitDue(step.Limit, step.Started, nil)
 	if err != nil {

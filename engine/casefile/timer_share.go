@@ -53,6 +53,22 @@ func (d *env) allowedOf(limit sla.Limit, total *sla.Timer, start time.Time) sla.
 	return sla.Limit{Limit: calendar.Limit{N: max(minutes, 1), Unit: calendar.WorkingMinute}}
 }
 
+// shareOfNewTotal returns what the current step's share gives it once total replaces oldTotal. base is what the share
+// has given so far. Neither includes the step's extensions.
+func (d *decider) shareOfNewTotal(share, base sla.Limit, oldTotal, total *sla.Timer) sla.Limit {
+	step := &d.c.Visit
+
+	// The rest gains or loses what the total does. Working it out anew would count the step's pauses and extensions
+	// twice, because the due date of the total has them too.
+	oldRest := d.counter().WorkingMinutes(step.Started, oldTotal.Due)
+	newRest := d.counter().WorkingMinutes(step.Started, total.Due)
+	if share.IsRest && oldRest > 0 && newRest > 0 {
+		base.N = max(base.N+newRest-oldRest, 1)
+		return base
+	}
+	return d.counter().LeftOf(d.allowedOf(share, total, step.Started), step.Balance)
+}
+
 // officeMinutesOfTotal returns the office minutes from the start of a timer to its due date, without its pauses.
 func (d *env) officeMinutesOfTotal(total *sla.Timer) int64 {
 	officeTime := d.cal.Between(total.Started, total.Due)
