@@ -283,6 +283,11 @@ func TestCopiesAndConfidentialCasesHaveNoPointers(t *testing.T) {
 }
 
 func TestARefilingIsLinkedAfterARestore(t *testing.T) {
+	t.Run("whole", func(t *testing.T) { refileAfterRestore(t, false) })
+	t.Run("interrupted and repeated", func(t *testing.T) { refileAfterRestore(t, true) })
+}
+
+func refileAfterRestore(t *testing.T, isInterrupted bool) {
 	k := newBooths(t, boothProcedure)
 	k.refusedInEast()
 	s, err := sqlite.Open(t.Context(), sqlite.Config{Path: t.TempDir() + "/motcua.db", Mode: sqlite.Create, Virtual: true})
@@ -290,8 +295,22 @@ func TestARefilingIsLinkedAfterARestore(t *testing.T) {
 	t.Cleanup(func() { _ = s.Close() })
 
 	restored := booths{City: AnotherNode(t, s, nil)}
-	_, _, err = backup.Restore(t.Context(), restored.Engine, k.MustBackUp(backup.Options{}).Store, backup.Options{})
-	Must(t, err)
+	copied := k.MustBackUp(backup.Options{}).Store
+	restore := func() {
+		_, _, err := backup.Restore(t.Context(), restored.Engine, copied, backup.Options{})
+		Must(t, err)
+	}
+
+	restore()
+	if isInterrupted { // after its transaction, and before the pointers
+		pointers, err := kv.Pointer.Items(t.Context(), s, "")
+		Must(t, err)
+		for _, pointer := range pointers {
+			Must(t, kv.Pointer.Delete(t.Context(), s, pointer.District, pointer.Name))
+		}
+		restore()
+	}
+
 	restored.Approve()
 	restored.open("west", vendor.booth(), "east")
 	restored.CheckAudit()
