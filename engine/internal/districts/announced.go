@@ -54,7 +54,7 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 		return nil
 	}
 
-	message := i18n.T("«announced» drops the holidays that are proposed for its years, and «closures» lacks %s; list every day off of those years, or enter them on the year's page under Admin",
+	message := i18n.T("the announced days off replace the proposed ones, but the list lacks %s; list every day off of the year, including the statutory holidays",
 		joinDates(dropped))
 	fault := file.Warning("announced", message)
 	if file.opts.plannedFor == 0 { // a scheduled file was accepted when it was scheduled
