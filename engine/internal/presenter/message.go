@@ -34,6 +34,8 @@ func (c *Case) standingMessage() string {
 		return c.say("Your application has been transferred to another office. You can still follow it with your receipt.")
 	case c.File.Ended():
 		return c.endingMessage()
+	case c.Register.HasLeft():
+		return c.say("The office has moved your case to another system, so this page is no longer updated. Please ask the desk.")
 	}
 
 	// A case can need the applicant although it is decided, as for a fee. They are then told of that wait, and not yet

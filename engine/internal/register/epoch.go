@@ -126,6 +126,15 @@ func (s *State) LossBefore(position int64) Epoch {
 // HasLeft reports whether the district is closed, because it is kept in another database now.
 func (s *State) HasLeft() bool { return s.Epoch().Cause == Left }
 
+// KnownUntil returns now, or the earlier time at which the district left. Its cases go on in another database, so no
+// later time may count against them here.
+func (s *State) KnownUntil(now time.Time) time.Time {
+	if s.HasLeft() && s.Epoch().At.Before(now) {
+		return s.Epoch().At
+	}
+	return now
+}
+
 // HeadBeforeEpochs returns the hash of the last record that is neither an epoch nor an approval. A restore
 // or a move does not change it.
 func (s *State) HeadBeforeEpochs() [32]byte { return s.headBeforeEpochs }

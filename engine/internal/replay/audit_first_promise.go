@@ -152,7 +152,7 @@ func (ca *caseAudit) cutOffActs() []act {
 		if err != nil { // the calendar does not cover those days, so it proves no gain
 			continue
 		}
-		if cmp.Or(ca.history.Settled, ca.now).After(due) {
+		if cmp.Or(ca.history.Settled, ca.state.KnownUntil(ca.now)).After(due) {
 			what := i18n.T("entered an application less than %d minutes after the cut-off, so that it counts from the next day", cutOffMinutes)
 			return []act{evidenceAct(view.CheckReceipt, opening, opening.Actor, what)}
 		}

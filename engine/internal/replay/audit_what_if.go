@@ -19,7 +19,7 @@ type whatIf struct {
 }
 
 func (ca *caseAudit) newWhatIf() *whatIf {
-	w := &whatIf{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.now, ca.c.At)}
+	w := &whatIf{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.state.KnownUntil(ca.now), ca.c.At)}
 
 	// The result must not depend on whether timers have been processed (law 5). An ended case can only have entries
 	// due from a corrected calendar.

@@ -220,12 +220,22 @@ func (t *caseTree) refresh(ctx context.Context) error {
 
 // fire fires the timers of a member up to now, and reports whether that wrote any entry.
 func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed bool, err error) {
-	result, err := t.cases.FireTimers(ctx, m.key, now)
+	state, err := t.registers.Get(ctx, m.key.District)
 	if err != nil {
 		return false, err
 	}
+	until := state.KnownUntil(now)
+	result, err := t.cases.FireTimers(ctx, m.key, until)
+	if err != nil {
+		return false, err
+	}
+
 	// This is set even if nothing fired. A wake that was too early would otherwise make run pick the member for ever.
 	m.wake = result.Wake
+	if hasLeft := until.Before(now); hasLeft {
+		m.wake = time.Time{}
+	}
+
 	entries := result.Entries
 	if len(entries) == 0 {
 		return false, nil
