@@ -165,3 +165,21 @@ func TestDeductionsLeadFromTheFirstPromiseToTheLegalDate(t *testing.T) {
 		}
 	})
 }
+
+func TestAPostingThatAVoidRepeatsRestsOnTheOfficesWord(t *testing.T) {
+	w := firstPromisedFor89(t)
+
+	// Each posting adds 16 hours. The result comes at hour 111, later than the first alone would allow.
+	w.play(`
+		3 cuc post
+		19 cuc posted
+		20 em correction.void reason
+		20 chair correction.confirm
+		21 em open complex=false
+		22 em pass unit=land
+		23 cuc post
+		39 cuc posted
+		110 chair sign
+		111 kim issue`)
+	w.wantFirstPromise("89 unconfirmed, 16 procedure, 16 office")
+}
