@@ -16,7 +16,7 @@ type Correction struct {
 	Alone bool `json:"alone,omitempty"`
 	// Stated is the past time that the requester states; omitted if there is none.
 	Stated *time.Time `json:"stated,omitempty"`
-	// DuplicateOf is the number of the earlier case that a voided case duplicates.
+	// DuplicateOf is the number of the case that a voided case duplicates.
 	DuplicateOf string        `json:"duplicate_of,omitempty"`
 	Changes     []ValueChange `json:"changes,omitempty"` // the values, documents and extensions that it replaces
 }

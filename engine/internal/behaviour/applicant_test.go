@@ -210,3 +210,61 @@ func TestAnApplicantDoesNotFollowTheVoidedCaseOfANamesake(t *testing.T) {
 		t.Errorf("the case that the desk entered again follows %q, want %s", follows, voided)
 	}
 }
+
+// voidFiled voids a case of permitWithNumber, as the duplicate of another unless that is "".
+func voidFiled(c *City, id, original string) error {
+	input := map[string]any{engine.KeyReason: "A mistake", engine.KeyDuplicateOf: original}
+	return ErrOf(c.Do(c.T.Context(), id, engine.Command{Event: engine.Void, Actor: "an", Input: input}))
+}
+
+func TestANameWithOtherDiacriticsReplacesNoVoidedCase(t *testing.T) {
+	for name, replaces := range map[string]bool{"Lê Thị Hoà": true, "le thi hoa": true, "Lê Thị Hoa": false} {
+		c := CityRunning(t, permitWithNumber)
+		voided := filer{name: "Lê Thị Hòa"}.file(c, Monday).ID
+		Must(t, voidFiled(c, voided, ""))
+
+		next := filer{name: name}.file(c, march(3, 9))
+		if got := c.Row("ward", next.ID).Follows == voided; got != replaces {
+			t.Errorf("%s replaces the voided case: %t, want %t", name, got, replaces)
+		}
+	}
+}
+
+func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
+	byName, byNumber := filer{name: "Hà Văn Tư"}, filer{name: "Hà Văn Tư", number: "001090012345"}
+	for what, x := range map[string]struct {
+		who       filer
+		again     time.Time
+		isAllowed bool
+	}{
+		"a namesake":      {byName, march(9, 10), true},
+		"a day later":     {byName, march(10, 10), false},
+		"the same person": {byNumber, march(9, 10), false},
+	} {
+		t.Run(what, func(t *testing.T) {
+			c := CityRunning(t, permitWithNumber)
+			late := x.who.file(c, Monday).ID // due on Friday 6 March
+			Must(t, c.Advance(t.Context(), march(9, 8)))
+			Must(t, voidFiled(c, late, ""))
+
+			mistaken, fresh := x.who.file(c, march(9, 9)), x.who.file(c, x.again)
+			if err := voidFiled(c, mistaken.ID, fresh.Number); (err == nil) != x.isAllowed {
+				t.Fatalf("the void gives %v", err)
+			}
+			if !x.isAllowed {
+				return
+			}
+
+			if due := Deref(fresh.ResultDue); !due.Equal(march(13, 17)) {
+				t.Errorf("the namesake's new case is due at %v", due)
+			}
+			weeks := view.WeeksUntil(fresh.Zone.DateOf(x.again), 4)
+			missed, err := c.Cases(t.Context(), view.Query{Report: view.ReportFilter{MissedIn: weeks}})
+			Must(t, err)
+			if len(missed.Cases) != 1 || missed.Cases[0].ID != late {
+				t.Errorf("%d cases count as late, want only the first", len(missed.Cases))
+			}
+			c.CheckAudit()
+		})
+	}
+}
