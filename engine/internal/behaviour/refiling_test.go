@@ -267,6 +267,22 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 	k.CheckAudit()
 }
 
+func TestAnErasureNamesTheCopiesBeyondAReplacement(t *testing.T) {
+	k := newBooths(t, boothProcedure)
+	voided := k.do(k.open("east", vendor.booth(), ""), engine.Void, anyReason)
+	Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), voided.Case, engine.Command{Event: engine.Confirm, Actor: "son"})))
+	replacement := vendor.booth()
+	replacement.Follows = voided.Case
+	k.do(k.open("east", replacement, ""), engine.Transfer, map[string]any{"district": "west", engine.KeyReason: "Not ours"})
+
+	erasure := Erasure(engine.ActorApplicant)
+	erasure.Actor = "mai"
+	Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), voided.Case, erasure)))
+	if shown := strings.Join(k.CaseOf("east", voided.Case).CopiesAt, ", "); shown != "east, west" {
+		t.Errorf("the voided case shows copies at %q", shown)
+	}
+}
+
 func TestCopiesAndConfidentialCasesHaveNoPointers(t *testing.T) {
 	ordinary, secret := newBooths(t, boothProcedure), newBooths(t, boothProcedure+"confidential: true")
 	ordinary.refusedInEast()

@@ -24,7 +24,7 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 }
 
 // ErasureNotice says which other copies of the data an erasure reaches, and which remain. districts are the titles of
-// those that hold a transferred copy.
+// those in which another case of the application has a copy.
 func (c *Case) ErasureNotice(districts []string) string {
 	var text string
 	if c.File.Parent.Case != "" {
@@ -37,7 +37,7 @@ func (c *Case) ErasureNotice(districts []string) string {
 		text += c.say("The earlier case that this one follows has its own copy; erase that too. ")
 	}
 	if len(districts) > 0 {
-		text += c.say("The case was transferred, so a copy remains at %s; have it erased there too. ", strings.Join(districts, ", "))
+		text += c.say("The case was transferred or replaced, so a copy remains at %s; have it erased there too. ", strings.Join(districts, ", "))
 	}
 	return text + c.say("Earlier backups still contain this data; delete or replace them too")
 }

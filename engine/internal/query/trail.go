@@ -75,32 +75,49 @@ func (c reader) linkTo(ctx context.Context, district string) view.LinkedCase {
 	return view.LinkedCase{District: district, DistrictTitle: c.TitleOf(ctx, district).In(c.Lang)}
 }
 
-// districtsWithCopies returns the titles of the districts that still hold what an entry has erased, because the case
-// was transferred from or to them. Each district answers for its own copy, so an erasure does not reach them.
+// districtsWithCopies returns the titles of the districts in which another case of the application still holds what an
+// entry has erased. Each district answers for its own copy, so an erasure does not reach them.
 func (c reader) districtsWithCopies(ctx context.Context, file *casefile.Case, erasure *casefile.Entry) []string {
-	transferredTo := func(f *casefile.Case) casefile.CaseRef { return f.TransferredTo }
-	transferredFrom := func(f *casefile.Case) casefile.CaseRef {
-		if !f.CameByTransfer() {
-			return casefile.CaseRef{}
-		}
-		return f.Predecessor.Previous().CaseRef
+	own := record.CaseKey(file.District, file.ID)
+	pending := transferPartners(file)
+
+	// The application leads across replacements, but ends before a case that cannot be read. So transfers are followed
+	// too, and after an error they are all that is known.
+	application, _ := c.ApplicationAt(ctx, own)
+	for _, other := range application.Cases {
+		pending = append(pending, casefile.CaseRef{District: other.District, Case: other.ID})
 	}
 
 	var titles []string
-	for _, next := range []func(*casefile.Case) casefile.CaseRef{transferredFrom, transferredTo} {
-		for ref := next(file); ref.Case != ""; {
-			other, hasCopy := c.readCopy(ctx, record.CaseKey(ref.District, ref.Case), erasure)
-			if hasCopy {
-				titles = append(titles, c.linkTo(ctx, ref.District).DistrictTitle)
-			}
-			if other == nil {
-				break
-			}
-			ref = next(other)
+	seen := map[store.Key]bool{own: true}
+	for ; len(pending) > 0; pending = pending[1:] {
+		key := record.CaseKey(pending[0].District, pending[0].Case)
+		if seen[key] {
+			continue
+		}
+		seen[key] = true
+
+		other, hasCopy := c.readCopy(ctx, key, erasure)
+		if hasCopy {
+			titles = append(titles, c.linkTo(ctx, key.District).DistrictTitle)
+		}
+		if other != nil {
+			pending = append(pending, transferPartners(other)...)
 		}
 	}
 	slices.Sort(titles)
 	return slices.Compact(titles)
+}
+
+// transferPartners returns the cases from which and to which a case was transferred.
+func transferPartners(file *casefile.Case) (partners []casefile.CaseRef) {
+	if file.CameByTransfer() {
+		partners = append(partners, file.Predecessor.Previous().CaseRef)
+	}
+	if file.IsTransferred() {
+		partners = append(partners, file.TransferredTo)
+	}
+	return partners
 }
 
 // readCopy returns a case, and whether it has a value that another case has erased. A case that cannot be read is nil,

@@ -232,7 +232,7 @@ func doneBanner(req *ui.Request, c *view.CaseDetail) *ui.Banner {
 	notice := newCaseBanner(c, text+":")
 	if entry.Kind == casefile.Erased && len(c.CopiesAt) > 0 {
 		districts := strings.Join(c.CopiesAt, ", ")
-		notice.Lines = []string{req.Say("The case was transferred, so a copy remains at %s; have it erased there too. ", districts)}
+		notice.Lines = []string{req.Say("The case was transferred or replaced, so a copy remains at %s; have it erased there too. ", districts)}
 	}
 
 	// A correction may change what the receipt says, so the receipt is offered again.
