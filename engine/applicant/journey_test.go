@@ -400,4 +400,7 @@ func TestTheReceiversMessagesHaveTheFirstNumber(t *testing.T) {
 	if !strings.Contains(text, j.filed.Number+" needs more documents") || strings.Contains(text, j.current) {
 		t.Errorf("Ann is told:\n%s", text)
 	}
+	if !strings.Contains(text, "was transferred to Darrington") {
+		t.Errorf("Ann is not told where her application is:\n%s", text)
+	}
 }

@@ -27,6 +27,12 @@ About your case %s (%s):
 		body.Line("%s", body.Say("This message replaces any earlier one about the case."))
 	}
 
+	// The sender's message names no receiver, and may have yielded to this one.
+	isReceiversFirst := a.File.CameByTransfer() && a.told.Topic == ""
+	if isReceiversFirst && !a.File.IsTransferred() {
+		body.Line("%s", body.Say("Your application was transferred to %s.", a.Summary().DistrictTitle))
+	}
+
 	body.Line("%s", a.Message())
 	switch {
 	case a.owed.topic == view.TopicSupplement:
@@ -80,13 +86,17 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	}
 }
 
-// need says whether the applicant is asked for a fee or for documents, in words that follow the case number.
+// need says what the applicant is asked for, in words that follow the case number.
 func (a *applicant) need(p *i18n.Printer) string {
 	waiting := a.FirstWaiting()
-	if waiting.Machine.State(waiting.File.State).IsPayment() {
+	switch {
+	case waiting.Machine.State(waiting.File.State).IsPayment():
 		return p.Say("needs a payment")
+	case asksForDocuments(waiting.History.Entries[a.status.Seq-1].Entry):
+		return p.Say("needs more documents")
+	default:
+		return p.Say("needs your response")
 	}
-	return p.Say("needs more documents")
 }
 
 // writeMissing lists the documents that the applicant is asked for.

@@ -125,6 +125,31 @@ states:
 	}
 }
 
+func TestAnApplicantIsToldOfANoticeThatAwaitsTheirResponse(t *testing.T) {
+	withUndertaking := strings.NewReplacer(
+		"      pass: {", "      invite: {title: Mời | Invite, issues: notice, to: undertake}\n      pass: {",
+		"\nstates:\n", `
+states:
+  undertake:
+    title: Cam đoan | Give an undertaking
+    owner: desk
+    duty: Theo dõi | Follow up
+    waits_for: applicant
+    within: 10 days
+    moves:
+      undertaken: {title: Đã cam đoan | Undertaken, to: sign}
+`).Replace(ProcedureTexts["permit"])
+
+	c := newNotifyingCity(t, withUndertaking, nil)
+	id := c.openWithContact("desk")
+	c.Act(id, "invite", "an")
+
+	sent, headline := c.wantHeadline(id)
+	if !strings.Contains(sent.Subject, "phản hồi") || !strings.Contains(headline, "give an undertaking") {
+		t.Errorf("the headline is %q, and the notification %+v", headline, sent)
+	}
+}
+
 func TestAnApplicantRepliesToTheDesk(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	c.Load(Replaced(WardWithMail, "phone: 0900 000 100,", "phone: 0900 000 100, email: desk@ward.example,"))

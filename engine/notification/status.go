@@ -15,13 +15,13 @@ import (
 
 // status is what an applicant must know of a case. It depends only on the case as it is, not on how that came about.
 type status struct {
-	// Topic is supplement while the case waits for documents or a fee, result once it is decided, and otherwise status.
+	// Topic is supplement while the case waits for what it has requested, result once it is decided, and else status.
 	Topic view.Topic
-	// Seq is the entry that asked for them or decided the case.
+	// Seq is the entry that made the request or decided the case.
 	Seq int64 `json:",omitempty"`
-	// Part is the id of the descendant that asked for them, to which Seq then belongs. Otherwise it is "".
+	// Part is the id of the descendant that made the request, to which Seq then belongs. Otherwise it is "".
 	Part string `json:",omitempty"`
-	// Due is the last day for them, or else the date that is promised for the result.
+	// Due is the last day for the applicant, or else the date that is promised for the result.
 	Due time.Time `json:",omitzero"`
 	// Ending is the state in which the case has ended, or voided.
 	Ending string `json:",omitempty"`
@@ -34,7 +34,7 @@ const (
 )
 
 // statusOf returns what an applicant must know of a case. That is the first of these that applies: it is voided, it has
-// ended, the wait that the applicant is shown is for documents or a fee, its result is ready, or it is in progress.
+// ended, the wait that the applicant is shown follows a request, its result is ready, or it is in progress.
 func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	switch {
 	case progress.IsVoided: // such a case has ended too, but has no result
@@ -47,8 +47,8 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
 
-	// The wait may be that of a part, which is a descendant of the case. Only a request for documents or a fee has a
-	// topic of its own, so during any other wait the case counts as ready or as in progress.
+	// The wait may be that of a part, which is a descendant of the case. Only a request has a topic of its own, so
+	// during any other wait the case counts as ready or as in progress.
 	waiting := d.FirstWaiting()
 	request := awaitedRequest(waiting)
 	if request == 0 && progress.IsReady {
@@ -75,7 +75,8 @@ func lastDecision(d *presenter.Case) int64 {
 	return 0
 }
 
-// awaitedRequest returns the entry that asked for the documents or the fee which a case waits for, or else 0.
+// awaitedRequest returns the entry that asked the applicant for what a case waits for, or else 0. A request is for
+// documents, for a fee, or for whatever a notice asks before the decision.
 func awaitedRequest(d *presenter.Case) int64 {
 	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
 		return 0
@@ -85,6 +86,8 @@ func awaitedRequest(d *presenter.Case) int64 {
 		case asksForDocuments(e.Entry):
 			return e.Seq
 		case e.Kind.ChangesState() && d.Machine.State(d.File.State).IsPayment():
+			return e.Seq
+		case e.Kind.ChangesState() && slices.Contains(e.Issued, procedure.Notice) && d.History.Settled.IsZero():
 			return e.Seq
 		case e.Kind.ChangesState():
 			return 0
@@ -97,7 +100,7 @@ func asksForDocuments(e *casefile.Entry) bool {
 	return len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
-// isInProgress reports whether the case is neither waiting for documents or a fee, nor decided, nor voided.
+// isInProgress reports whether the case is neither waiting for what it has requested, nor decided, nor voided.
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
 // follows reports whether somebody who was told the status told needs no message about s.

@@ -43,7 +43,7 @@ const (
 	// TopicLogin is a change with which somebody could sign in as them or use their powers; it cannot be turned off.
 	TopicLogin Topic = "account"
 
-	TopicSupplement Topic = "supplement" // a request for documents or for a fee
+	TopicSupplement Topic = "supplement" // a request for documents, a fee or a response
 	TopicNewDate    Topic = "new_date"   // another date for the result
 	TopicResult     Topic = "result"     // the result is ready, or the case has ended
 	// TopicStatus means that the case goes on, or was voided, although the applicant may have been told otherwise.
