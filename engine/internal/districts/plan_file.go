@@ -339,10 +339,32 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 	l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Fault: procedure.Fault{Warning: true}, Message: message})
 }
 
+// plansFailedUntil returns now if a district's files that are due cannot be recorded, and otherwise zero. A real load
+// has just tried them. A rehearsal applies no plan, so it has to check them.
+func (svc *Service) plansFailedUntil(ctx context.Context, district string, now time.Time) (time.Time, error) {
+	if !svc.IsRehearsal {
+		return now, nil
+	}
+	plans, err := svc.Plans(ctx, district)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	for _, plan := range plans {
+		if plan.Adoption != nil || plan.At.After(now) {
+			continue
+		}
+		if _, _, err := svc.checkPlan(ctx, &plan); err == nil {
+			return time.Time{}, nil
+		}
+	}
+	return now, nil
+}
+
 // reviewPlans follows the recording of a file. It drops the plans that the file has superseded, the district's plans
 // whose author has lost the right to load them, and its damaged ones whose date has come. It adds a warning to loaded
-// for each.
-func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Time) error {
+// for each. failedUntil is what plansFailedUntil gave before the recording.
+func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil, now time.Time) error {
 	damaged, err := svc.dropDamagedPlans(ctx, loaded.District, now)
 	if err != nil {
 		return err
@@ -352,11 +374,7 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, now time.Ti
 		loaded.warnOfPlan(&plan, warning)
 	}
 
-	overdueUntil := now
-	if svc.IsRehearsal { // it has not tried the files that are due, so it cannot tell that they fail
-		overdueUntil = time.Time{}
-	}
-	superseded, err := svc.dropSuperseded(ctx, loaded, overdueUntil)
+	superseded, err := svc.dropSuperseded(ctx, loaded, failedUntil)
 	if err != nil {
 		return err
 	}
