@@ -38,7 +38,9 @@ func (l *lateness) afterStep(w *world) {
 		isExcused := has(casefile.Voided) || has(casefile.Lifted) ||
 			after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
 		isExcused = isExcused || has(casefile.ReceivedEarlier) && postponesReceipt(w, after.ID, entries[0].Seq)
-		isAnyExcused = isAnyExcused || isExcused
+		// An office that reopens its answer takes over the excess that the asker has had since that answer.
+		isPassedToOffice := has(casefile.ChildReopened) && excessOf(after) >= excessOf(before)
+		isAnyExcused = isAnyExcused || isExcused || isPassedToOffice
 		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
 		if !isExcused && len(before.Account.Shares) > 0 && len(after.Account.Shares) == 0 {
 			w.fail("case %s is no longer late by its account", label)
@@ -75,6 +77,14 @@ func postponesReceipt(w *world, id string, seq int64) (found bool) {
 		found = found || e.Seq >= seq && e.PostponesReceipt()
 	})
 	return found
+}
+
+// excessOf returns the seconds of excess in all steps of a case.
+func excessOf(c *view.CaseDetail) (seconds int64) {
+	for _, row := range c.Account.Steps {
+		seconds += row.ExcessSeconds
+	}
+	return seconds
 }
 
 // countLateSteps returns the number of steps in which the accounts of all cases have an excess.
