@@ -114,10 +114,7 @@ func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit 
 func (l *Lister) CountLogs(
 	ctx context.Context, groups [][]string, recounted map[string][]store.Count,
 ) ([][]store.Count, error) {
-	count := func(ctx context.Context, logs []string) (map[string][]store.Count, error) {
-		return l.Node.Summaries.Count(ctx, logs, l.At)
-	}
-	parts, err := directory.Gather(ctx, l.Node.Directory, slices.Concat(groups...), count)
+	parts, err := directory.Gather(ctx, l.Node.Directory, slices.Concat(groups...), l.countStored)
 
 	byLog := map[string][]store.Count{}
 	for _, part := range parts {
@@ -132,4 +129,29 @@ func (l *Lister) CountLogs(
 		}
 	}
 	return byGroup, errmap.Wrap(err)
+}
+
+// countStored counts the stored summaries of some logs. A district that has left is counted as of that time.
+func (l *Lister) countStored(ctx context.Context, logs []string) (map[string][]store.Count, error) {
+	counts, err := l.Node.Summaries.Count(ctx, logs, l.At)
+	if err != nil {
+		return nil, err
+	}
+
+	hasLateCase := func(group store.Count) bool { return group.Late > 0 }
+	for _, log := range logs {
+		if !slices.ContainsFunc(counts[log], hasLateCase) || !l.Node.Registers.HasLeft(ctx, log) {
+			continue
+		}
+		state, err := l.Node.Registers.Get(ctx, log)
+		if err != nil {
+			return nil, err
+		}
+		then, err := l.Node.Summaries.Count(ctx, []string{log}, state.KnownUntil(l.At))
+		if err != nil {
+			return nil, err
+		}
+		counts[log] = then[log]
+	}
+	return counts, nil
 }
