@@ -44,7 +44,7 @@ func caseVoidCmd(app *app) *cobra.Command {
 		Short:   app.Say("Ask to void a case that was entered by mistake or twice"),
 		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + app.Say("\"Entered twice\""),
 	})
-	app.Flags(cmd).Add(flags.setter(engine.KeyDuplicateOf), "--duplicate-of CASE", "Name the earlier case that CASE duplicates")
+	app.Flags(cmd).Add(flags.setter(engine.KeyDuplicateOf), "--duplicate-of CASE", "Name the case that CASE duplicates")
 	return cmd
 }
 

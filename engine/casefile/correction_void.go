@@ -59,14 +59,10 @@ func (d *decider) endInPlace(e *Entry, outcome procedure.Outcome) error {
 	return d.emit(e)
 }
 
-// IsDuplicate reports whether the case was voided as the duplicate of another.
-func (c *Case) IsDuplicate() bool { return c.fold.isDuplicate }
-
 // applyEndInPlace voids or transfers the case.
 func (c *Case) applyEndInPlace(e *Entry) {
 	c.Outcome = e.Outcome
 	c.Voided = e.Kind == Voided
-	c.fold.isDuplicate = c.Voided && e.Correction.DuplicateOf != ""
 	c.TransferredTo = e.TransferredTo
 	c.fold.endingBreaksFirstPromise = e.BreaksFirstPromise
 	c.fold.leftLate = c.IsTransferred() && c.HasMissedLimit() && e.Rules >= applicationEdition

@@ -233,13 +233,15 @@ func TestANameWithOtherDiacriticsReplacesNoVoidedCase(t *testing.T) {
 func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 	byName, byNumber := filer{name: "Hà Văn Tư"}, filer{name: "Hà Văn Tư", number: "001090012345"}
 	for what, x := range map[string]struct {
-		who       filer
-		again     time.Time
-		isAllowed bool
+		who        filer
+		again      time.Time
+		isReplaced bool
+		isAllowed  bool
 	}{
-		"a namesake":      {byName, march(9, 10), true},
-		"a day later":     {byName, march(10, 10), false},
-		"the same person": {byNumber, march(9, 10), false},
+		"a namesake":           {byName, march(9, 10), true, true},
+		"the only replacement": {byName, march(9, 10), false, false},
+		"a day later":          {byName, march(10, 10), true, false},
+		"the same person":      {byNumber, march(9, 10), true, false},
 	} {
 		t.Run(what, func(t *testing.T) {
 			c := CityRunning(t, permitWithNumber)
@@ -248,6 +250,13 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 			Must(t, voidFiled(c, late, ""))
 
 			mistaken, fresh := x.who.file(c, march(9, 9)), x.who.file(c, x.again)
+			if x.isReplaced {
+				replacement := x.who.opening()
+				replacement.Follows = late
+				Must(t, ErrOf(c.OpenCase(t.Context(), replacement)))
+			}
+			Must(t, c.RunOnce(t.Context()))
+
 			if err := voidFiled(c, mistaken.ID, fresh.Number); (err == nil) != x.isAllowed {
 				t.Fatalf("the void gives %v", err)
 			}
@@ -261,8 +270,8 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 			weeks := view.WeeksUntil(fresh.Zone.DateOf(x.again), 4)
 			missed, err := c.Cases(t.Context(), view.Query{Report: view.ReportFilter{MissedIn: weeks}})
 			Must(t, err)
-			if len(missed.Cases) != 1 || missed.Cases[0].ID != late {
-				t.Errorf("%d cases count as late, want only the first", len(missed.Cases))
+			if len(missed.Cases) != 1 || missed.Cases[0].ID == mistaken.ID {
+				t.Errorf("%d cases count as late, want only the true replacement", len(missed.Cases))
 			}
 			c.CheckAudit()
 		})
