@@ -53,16 +53,29 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 			return "", err
 		}
 	}
-	// A name that is ambiguous here is reported as such. Only one that fits nothing is searched further.
-	if id, err := candidates.Find(noun, typed); isStaff || !errors.Is(err, errs.ErrNotFound) {
-		return id, err
+
+	// A name that is ambiguous here is reported as such. Only one that fits nothing is searched further, or the title of
+	// a state, which may be its id in the version that older cases have.
+	inForce, inForceErr := candidates.Find(noun, typed)
+	fitsNothing := errors.Is(inForceErr, errs.ErrNotFound)
+	mayBeFormerID := noun == errs.NounState && procedure != "" && inForce != typed
+	if isStaff || (!fitsNothing && !mayBeFormerID) {
+		return inForce, inForceErr
 	}
 
 	// The published versions cost more to read, and could make a name ambiguous that the registers settle.
 	if err := f.addPublished(ctx, &candidates, noun, procedure); err != nil {
 		return "", err
 	}
-	return candidates.Find(noun, typed)
+	isTyped := func(candidate match.Candidate) bool { return candidate.ID == typed }
+	switch {
+	case fitsNothing:
+		return candidates.Find(noun, typed)
+	case slices.ContainsFunc(candidates, isTyped):
+		return typed, nil
+	default:
+		return inForce, inForceErr
+	}
 }
 
 // Officer is [Finder.Resolve] for an officer.
