@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -99,6 +100,19 @@ func (h *history) differsByClosedDays(other *world, now, there time.Time) bool {
 	return here.Whole.Unit == calendar.Day || h.cal.Between(here.Since, now) != other.cal.Between(away.Since, there)
 }
 
+// promisesTooEarly reports whether a command promises a day that is not after the due date, which depends on the
+// closed days.
+func (w *world) promisesTooEarly(cmd *Command) bool {
+	timer := w.c.ResultTimer()
+	if cmd == nil || timer == nil || timer.Due.IsZero() {
+		return false
+	}
+	return slices.ContainsFunc(cmd.Inputs, func(input Input) bool {
+		day, isDate := calendar.ParseDate(input.Text)
+		return input.Name == "promised" && isDate && day <= w.cal.DueDate(timer.Due)
+	})
+}
+
 // compared drives the same random commands through a case in both districts and returns
 // the first difference. Which limit ends first may depend on the closed days, and the
 // walk stops there. steps counts the commands.
@@ -123,6 +137,10 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 		if cmd != nil && cmd.End != nil {
 			cmd.End.At = now // an earlier end would be a different working time in each district
 		}
+		if h.promisesTooEarly(cmd) != other.promisesTooEarly(translated(cmd, there.Sub(now))) {
+			return ""
+		}
+
 		here, away := put(cmd)
 		if h.differsByClosedDays(other, now, there) {
 			return ""
