@@ -154,6 +154,11 @@ func (s *storm) recoverAndStop(ctx context.Context) {
 	for _, p := range s.nodes {
 		if !p.end(45 * time.Second) {
 			s.ledger.fault("node %s does not end when told to", p.name)
+
+			// SIGQUIT makes the node print its goroutines.
+			p.wake()
+			p.signal(syscall.SIGQUIT)
+			p.wait(10 * time.Second)
 		}
 	}
 }
