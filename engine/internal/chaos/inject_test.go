@@ -156,7 +156,6 @@ func (s *storm) recoverAndStop(ctx context.Context) {
 			s.ledger.fault("node %s does not end when told to", p.name)
 
 			// SIGQUIT makes the node print its goroutines.
-			p.wake()
 			p.signal(syscall.SIGQUIT)
 			p.wait(10 * time.Second)
 		}

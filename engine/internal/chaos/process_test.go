@@ -133,13 +133,21 @@ func (p *process) kill() bool {
 
 // end asks the process to stop, and reports whether it did.
 func (p *process) end(within time.Duration) bool {
-	p.wake()
 	p.mu.Lock()
 	if p.cmd != nil {
 		_ = p.in.Close()
 	}
 	p.mu.Unlock()
-	return p.wait(within)
+
+	// A node that was told to doze pauses at its next change under a lease. That may come only now, when it takes over
+	// from a node that has ended, and the pause is the storm's doing.
+	for deadline := time.Now().Add(within); time.Now().Before(deadline); {
+		p.wake()
+		if p.wait(100 * time.Millisecond) {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *process) wait(within time.Duration) bool {
