@@ -90,7 +90,10 @@ func checkInvariants(f *finding.Finding, entries []casefile.Entry, until time.Ti
 		return fmt.Errorf("the entry that proves it does not, at that instant")
 	case f.To.Before(f.From) || f.Lost < 0:
 		return fmt.Errorf("lost %v", f.Lost)
-	case len(f.Parties) == 0 && len(f.Passes) > 0: // a chain of prompt passes names nobody
+	case strings.Contains(f.Condition.EN, "does not show who was wrong"): // a chain of prompt passes
+		if len(f.Parties) > 0 {
+			return fmt.Errorf("a chain names %v", f.Parties)
+		}
 	case len(f.Parties) == 0 || slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part == "" || p.Unit+p.Officer == "" }):
 		return fmt.Errorf("nobody has a part in it")
 	}
