@@ -17,11 +17,13 @@ import (
 )
 
 // DistrictFaults returns the faults of the values that a command gives to fields of the type district, by field. Such
-// a value must be "other", or a district of the lineage or the province of own, which is the district of the case.
-// Package casefile cannot check that, because it reads no other district.
+// a value must be "other", or a district of the lineage or the province of own, which is the district of the case. An
+// officer who chooses whom to ask cannot choose that lineage. Package casefile cannot check any of that, because it
+// reads no other district.
 func (svc *Service) DistrictFaults(
 	ctx context.Context, own string, machine *procedure.Machine, values input.Input,
-) (faults map[string]i18n.Text, err error) {
+) (map[string]i18n.Text, error) {
+	faults := map[string]i18n.Text{}
 	for _, field := range machine.Fields {
 		value := strings.TrimSpace(values.Text(field.Name))
 		// The value is "" if the command gives none for the field. "other" stands for an office outside the province's
@@ -30,62 +32,97 @@ func (svc *Service) DistrictFaults(
 			continue
 		}
 
-		isOfProvince, err := svc.sharesProvince(ctx, own, value)
+		relation, err := svc.relationOf(ctx, own, value)
 		if err != nil {
 			return nil, err
 		}
-		if isOfProvince {
-			continue
-		}
 
-		if faults == nil {
-			faults = map[string]i18n.Text{}
+		switch {
+		case relation == unrelated: // an unknown district has the same fault, so nobody learns what other provinces have
+			faults[field.Name] = i18n.T("choose a district of this province, or «other»")
+		case relation == sameLineage && choosesWhomToAsk(machine, field.Name):
+			faults[field.Name] = i18n.T("an office cannot ask itself; choose another district of this province, or «other»")
 		}
-		// An unknown district has the same fault, which therefore tells nobody what other provinces have.
-		faults[field.Name] = i18n.T("choose a district of this province, or «other»")
 	}
 	return faults, nil
 }
 
-// sharesProvince reports whether the district other exists, and is of the lineage or the province of own.
-func (svc *Service) sharesProvince(ctx context.Context, own, other string) (bool, error) {
+// choosesWhomToAsk reports whether an officer names in a field the district that is asked for an opinion. A field of
+// the opening is different: it states a fact, such as where a plot lies, which may be in the case's own district.
+func choosesWhomToAsk(m *procedure.Machine, field string) bool {
+	isField := func(need procedure.Need) bool { return need.Name == field }
+	if slices.ContainsFunc(m.Open.Needs, isField) {
+		return false
+	}
+
+	isAsked := func(child procedure.Child) bool { return child.IsOpinion() && child.IsAtField && child.At == field }
+	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Opens, isAsked) })
+}
+
+// relation says what one district is to another.
+type relation uint8
+
+const (
+	unrelated relation = iota // it is unknown, or of no common province
+	sameProvince
+	sameLineage
+)
+
+// relationOf returns what the district other is to own.
+func (svc *Service) relationOf(ctx context.Context, own, other string) (relation, error) {
 	ownLineage, ownOrg, err := svc.LineageOf(ctx, own)
 	if err != nil {
-		return false, err
+		return unrelated, err
 	}
 
 	lineage, org, err := svc.LineageOf(ctx, other)
 	if errors.Is(err, errs.ErrNotFound) {
-		return false, nil
+		return unrelated, nil
 	}
 	if err != nil {
-		return false, err
+		return unrelated, err
 	}
 
-	isOfProvince := org.Province() != "" && org.Province() == ownOrg.Province()
-	return lineage == ownLineage || isOfProvince, nil
+	switch {
+	case lineage == ownLineage:
+		return sameLineage, nil
+	case org.Province() != "" && org.Province() == ownOrg.Province():
+		return sameProvince, nil
+	}
+	return unrelated, nil
 }
 
 // AddDistrictChoices gives its choices to each field of the type district in the forms of a case of the district own.
 func (svc *Service) AddDistrictChoices(
-	ctx context.Context, own string, lang i18n.Lang, options []view.Option,
-) (err error) {
-	var choices []view.Choice // read only if a form needs them
+	ctx context.Context, own string, machine *procedure.Machine, lang i18n.Lang, options []view.Option,
+) error {
+	var fields []*view.FormField
 	for _, option := range options {
 		for i := range option.Form {
-			field := &option.Form[i]
-			if field.ValueType != procedure.District {
-				continue
+			if option.Form[i].ValueType == procedure.District {
+				fields = append(fields, &option.Form[i])
 			}
+		}
+	}
+	if len(fields) == 0 { // most forms need no district to be read
+		return nil
+	}
 
-			if choices == nil {
-				choices, err = svc.districtChoices(ctx, own, lang, func(*register.Metadata) bool { return true })
-				if err != nil {
-					return err
-				}
-				choices = append(choices, view.Choice{Value: procedure.OtherDistrict, Title: i18n.T("Somewhere else").In(lang)})
-			}
-			field.Choices = choices
+	lineage, _, err := svc.LineageOf(ctx, own)
+	if err != nil {
+		return err
+	}
+	choices, err := svc.districtChoices(ctx, own, lang, func(*register.Metadata) bool { return true })
+	if err != nil {
+		return err
+	}
+	choices = append(choices, view.Choice{Value: procedure.OtherDistrict, Title: i18n.T("Somewhere else").In(lang)})
+
+	isOwn := func(choice view.Choice) bool { return choice.Value == lineage }
+	for _, field := range fields {
+		field.Choices = choices
+		if choosesWhomToAsk(machine, field.Name) {
+			field.Choices = slices.DeleteFunc(slices.Clone(choices), isOwn)
 		}
 	}
 	return nil
@@ -123,11 +160,11 @@ func (svc *Service) districtChoices(
 // TransferFault says why a case cannot be transferred to a district, or returns the zero Text.
 func (svc *Service) TransferFault(ctx context.Context, file *casefile.Case, to string) (i18n.Text, error) {
 	fault := i18n.T("choose another district of this province that runs this procedure")
-	isOfProvince, err := svc.sharesProvince(ctx, file.District, to)
+	relation, err := svc.relationOf(ctx, file.District, to)
 	if err != nil {
 		return fault, err
 	}
-	if !isOfProvince {
+	if relation == unrelated {
 		return fault, nil
 	}
 
