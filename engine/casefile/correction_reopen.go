@@ -25,13 +25,28 @@ type ending struct {
 // was voided or ended at its opening.
 func (c *Case) EndingSeq() int64 { return c.fold.ending.seq }
 
-// ReopenUntil returns the last time at which an ended case may be reopened. cal is the calendar
-// that the case is counted under. It returns zero unless a move has ended the case.
-func (c *Case) ReopenUntil(cal *calendar.Calendar) time.Time {
+// ReopenUntil returns the last time at which an ended case may be reopened. own is the calendar that the case is
+// counted under, and latest is its district's, which may have closed days since the case ended. It returns zero unless
+// a move has ended the case.
+func (c *Case) ReopenUntil(own, latest *calendar.Calendar) time.Time {
 	if c.fold.ending.seq == 0 {
 		return time.Time{}
 	}
-	return reopenUntil(cal, c.Visit.Stopped)
+
+	until := reopenUntil(own, c.Visit.Stopped)
+	corrected, _, err := latest.Due(reopenWithin, c.Visit.Stopped, nil)
+	if err != nil { // that calendar does not cover those days
+		return until
+	}
+	return calendar.Later(until, corrected)
+}
+
+// lastTimeToReopen is [Case.ReopenUntil] as of now. Before rules edition 6, only the case's own calendar counted.
+func (d *env) lastTimeToReopen(now time.Time) time.Time {
+	if d.calendars == nil || d.isBeforeEdition6() {
+		return d.c.ReopenUntil(d.cal, d.cal)
+	}
+	return d.c.ReopenUntil(d.cal, cmp.Or(d.calendars.CalendarAt(now), d.cal))
 }
 
 // reopenUntil returns when reopenWithin ends, counted from an instant.
@@ -132,7 +147,7 @@ func (d *decider) reopen(e *Entry) error {
 	stated := e.Correction.Stated
 	before := d.c.beforeEnding()
 
-	switch until := d.c.ReopenUntil(d.cal); {
+	switch until := d.lastTimeToReopen(now); {
 	case now.After(until): // until is zero if there is no snapshot
 		return withUntil(d.refuse(CodeFinal, textReopenTooLate(d.minute(until))), until)
 	case d.cmd.IsFollowed: // a later case has taken the application up, and reopening would make two cases of it

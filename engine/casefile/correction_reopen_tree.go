@@ -54,7 +54,7 @@ func (d *decider) childReopened(now time.Time) error {
 	// who has declined has decided, and a return must not reopen a case for which that is too late.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.fold.visitSeq
-	isTooLate := d.c.Ended() && now.After(d.c.ReopenUntil(d.cal))
+	isTooLate := d.c.Ended() && now.After(d.lastTimeToReopen(now))
 
 	e := d.draft(now, ChildReopened)
 	e.Event = EventChildReopened

@@ -216,6 +216,24 @@ func TestWhatCannotBeReopened(t *testing.T) {
 	expect(c, "final", late, engine.Command{Event: engine.Confirm, Actor: "chi", At: march(17, 8)})
 }
 
+// Ten working days from Monday 2 March end on the 16th. With 5 and 6 March closed, they end on the 18th.
+func TestAClosureAfterTheEndingLengthensTheTimeToReopen(t *testing.T) {
+	c := licenceCity(t)
+	inTime, tooLate := newLicence(c), newLicence(c)
+	for _, id := range []string{inTime, tooLate} {
+		c.MustDo(id, "withdraw", "binh", march(2, 11))
+	}
+	expect(c, "final", inTime, because(engine.Reopen, "binh", march(17, 9)))
+
+	c.Load(licenceWard("office", "", []string{
+		`{date: "2026-03-05", title: Bão | Storm}`, `{date: "2026-03-06", title: Bão | Storm}`,
+	}))
+	expect(c, "", inTime, because(engine.Reopen, "binh", march(18, 15)))
+	c.MustDo(inTime, engine.Confirm, "chi", march(18, 16))
+	expect(c, "final", tooLate, because(engine.Reopen, "binh", march(19, 8)))
+	c.CheckAudit()
+}
+
 func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
