@@ -105,7 +105,7 @@ func (s *Story) Facts(lang i18n.Lang) []StoryFact {
 // OverdueBy is the headline of an overdue case, where there is room to say that its hours are working time.
 func OverdueBy(c *view.CaseDetail) i18n.Text {
 	now := c.AsOf.At
-	if c.ResultDue != nil {
+	if c.ResultDue != nil && !c.HasLeft {
 		if late := c.Calendar.Between(*c.ResultDue, now); late >= time.Minute {
 			return i18n.T("Overdue by %s of working time", calendar.DurationText(late))
 		}

@@ -92,6 +92,8 @@ func (c *Case) Standing(cal *calendar.Calendar, now time.Time) Standing {
 	// The first match wins: a suspension does not hide a result that is already overdue, but it does hide a late step,
 	// on which nobody can work meanwhile.
 	switch {
+	case c.HasLeft: // this database cannot know how much time is left or lost
+		standing.Headline = i18n.T("Moved to another system")
 	case c.ResultOverdue:
 		standing.Headline = i18n.T("Overdue %s", describeExcess(cal, deadline, now))
 	case c.Suspended:

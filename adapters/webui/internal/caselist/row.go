@@ -132,7 +132,7 @@ func NewRow(req *ui.Request, listed *view.ListedCase) Row {
 func countsDownToStep(c *view.Case, now time.Time) bool {
 	deadline := c.Deadline(now)
 	hasMissedLimit := c.AnyOverdue || deadline.Before(now)
-	if c.Outcome != nil || c.Suspended || hasMissedLimit {
+	if c.Outcome != nil || c.Suspended || c.HasLeft || hasMissedLimit {
 		return false
 	}
 	return deadline.Before(ui.Deref(c.ResultDue))
