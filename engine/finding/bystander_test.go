@@ -122,6 +122,31 @@ func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
 	w.nothingBut()
 }
 
+// The time ran out on paper. Three working days from the entering on 11 May end on the 14th.
+func TestARequestInABacklogIsJudgedFromTheEntering(t *testing.T) {
+	for asked, isLate := range map[string]bool{"11/05/2026 08:10": false, "15/05/2026 08:10": true} {
+		w := newWorld(t, "papers", standard(t))
+		w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
+			f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
+		})
+		w.play(`
+			11/05/2026 08:00 desk open
+			11/05/2026 08:00 desk correction.received_earlier reason stated=02/03/2026_09:00
+			` + asked + ` expert ask reason lacks=plan`)
+
+		var conditions []string
+		for _, f := range w.findings() {
+			if f.Indicator == "improper-supplement" {
+				conditions = append(conditions, f.Condition.EN)
+			}
+		}
+		got := strings.Join(conditions, "; ")
+		if (got != "") != isLate || strings.Contains(got, "was received on") {
+			t.Errorf("a request at %s gives %q", asked, got)
+		}
+	}
+}
+
 // The case is due on 5 February, and a closure that is entered on the 11th makes that the 9th. The report ends on the 10th.
 func TestAClosureMovesTheDayOfTheApologyInAPastPeriod(t *testing.T) {
 	for name, c := range map[string]struct {

@@ -42,7 +42,7 @@ func (c *Case) ErasureNotice(districts []string) string {
 	return text + c.say("Earlier backups still contain this data; delete or replace them too")
 }
 
-// openingNotice warns that the time limits of a new case do not count from its opening, or else
+// openingNotice warns that the time limits of a new case do not count from its opening, as in a backlog, or else
 // that its procedure version has expired. It returns nil if there is nothing to warn of.
 func (c *Case) openingNotice() *string {
 	zone := c.Calendar().Zone()
@@ -58,6 +58,12 @@ func (c *Case) openingNotice() *string {
 	if voided.TakesOver(c.Calendar(), c.File.Opened) {
 		from := view.FormatTime(voided.Receipt, zone)
 		return new(c.say("This case replaces a voided one, so its time limits count from %s", from))
+	}
+
+	adoptedAtReceipt := c.Register.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
+	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
+	if precedesAdoption {
+		return new(c.say("Nothing that was done on paper stops the time limits. If the applicant supplied documents later, correct the receipt to that day. Finish a case on paper if it was already posted, because the posting would be repeated"))
 	}
 
 	return orNull(view.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
