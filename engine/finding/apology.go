@@ -29,6 +29,10 @@ var (
 )
 
 func (d missingApology) find(s *search) {
+	if s.HadNamesakesTimers() {
+		return
+	}
+
 	for i := range s.Entries {
 		d.findOmitted(s, &s.Entries[i])
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/audit"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -256,12 +257,19 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 				Must(t, ErrOf(c.OpenCase(t.Context(), replacement)))
 			}
 			Must(t, c.RunOnce(t.Context()))
+			if len(c.CaseOf("ward", mistaken.ID).Findings) == 0 {
+				t.Error("the case that has taken over the delay has no finding")
+			}
 
 			if err := voidFiled(c, mistaken.ID, fresh.Number); (err == nil) != x.isAllowed {
 				t.Fatalf("the void gives %v", err)
 			}
 			if !x.isAllowed {
 				return
+			}
+
+			if found := c.CaseOf("ward", mistaken.ID).Findings; len(found) > 0 {
+				t.Errorf("the namesake's first case still has the findings %+v", found)
 			}
 
 			if due := Deref(fresh.ResultDue); !due.Equal(march(13, 17)) {
@@ -272,6 +280,16 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 			Must(t, err)
 			if len(missed.Cases) != 1 || missed.Cases[0].ID == mistaken.ID {
 				t.Errorf("%d cases count as late, want only the true replacement", len(missed.Cases))
+			}
+
+			verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
+			Must(t, err)
+			var lateByAudit int64
+			for _, figures := range verdict.Figures {
+				lateByAudit += figures.FirstPromises["late"]
+			}
+			if lateByAudit != 1 {
+				t.Errorf("the audit counts %d late first promises, want 1", lateByAudit)
 			}
 			c.CheckAudit()
 		})

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
@@ -15,6 +16,17 @@ import (
 func IsBacklogReceipt(e *casefile.Entry) bool {
 	return e.Kind == casefile.ReceivedEarlier && e.Gap.Holder.IsZero()
 }
+
+// IsDuplicate reports whether the case was voided as the duplicate of another.
+func (h *History) IsDuplicate() bool {
+	return slices.ContainsFunc(h.Entries, func(e Entry) bool {
+		return e.Kind == casefile.Voided && e.Correction.DuplicateOf != ""
+	})
+}
+
+// HadNamesakesTimers reports whether the case was matched with a voided one by its applicant, and has been voided as a
+// duplicate since. That is how a desk undoes the link to a namesake, so the due dates that it missed were not its own.
+func (h *History) HadNamesakesTimers() bool { return h.Case.IsInferredReplacement() && h.IsDuplicate() }
 
 // StatedReceipts returns the entries that state when the application was received, in order. One that postpones the
 // receipt refutes those before it, which are left out.

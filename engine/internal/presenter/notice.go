@@ -70,6 +70,7 @@ func (c *Case) openingNotice() *string {
 }
 
 // withReceiptNotice adds to the notice of a replacement's opening, which may be nil, which receipt leads to the case.
+// If nobody has named the voided case, it also says how to undo the link, which is impossible after the result.
 func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Predecessor.Outcome != procedure.Cancelled {
 		return notice
@@ -77,8 +78,12 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Origin.Case != "" {
 		return extendNotice(notice, c.say("The applicant keeps the first receipt, whose number and code still work"))
 	}
-	text := c.say("The applicant needs the new receipt: the earlier one does not lead to this case")
-	return extendNotice(notice, text)
+
+	notice = extendNotice(notice, c.say("The applicant needs the new receipt: the earlier one does not lead to this case"))
+	if !c.File.IsInferredReplacement() {
+		return notice
+	}
+	return extendNotice(notice, c.say("If this is another person with the same name, enter their application again now, and void this case as its duplicate"))
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.

@@ -50,6 +50,10 @@ func (ca *caseAudit) noteFirstPromise() {
 // replaces. The two share one promise. A late void keeps it, or a replacement with a longer limit would hide the
 // lateness.
 func (ca *caseAudit) isCountedAcrossVoid() bool {
+	if ca.history.HadNamesakesTimers() { // the promise was another person's; uncountingActs lists the case if it was late
+		return true
+	}
+
 	isReplacement := ca.earlier != nil && !ca.c.Predecessor.Receipt.IsZero()
 	if isReplacement && ca.earlier.HasMissedLimit() {
 		return true
