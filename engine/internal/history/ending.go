@@ -96,9 +96,6 @@ func (e *Entry) issuesDecision() bool {
 	return slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
 }
 
-// Agency returns the outside body that the case waited for just before the entry, or the zero Text.
-func (e *Entry) Agency() i18n.Text { return AgencyOf(e.Machine, e.Before) }
-
 // AgencyOf returns the outside body that a case waits for, or the zero Text. m is nil for an observed case.
 func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
 	if m == nil || m.State(c.State) == nil || c.Ended() {
