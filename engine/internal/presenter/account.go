@@ -42,11 +42,6 @@ func (d *District) Party(p account.Party, at time.Time) view.Party {
 	return doc
 }
 
-// Charge describes a charge, and its party as [District.Party] does.
-func (d *District) Charge(c account.Charge, at time.Time) view.Charge {
-	return view.Charge{Party: d.Party(c.Party, at), Seconds: seconds(c.Time)}
-}
-
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 
 // Account returns the account of the case's time. It needs History.
