@@ -114,7 +114,7 @@ func (l *loader) admitDistrict(ctx context.Context, file source.File) (err error
 		return nil
 	}
 
-	if _, err := l.answering(ctx); err != nil {
+	if err := l.noteUnreachable(ctx); err != nil {
 		return err
 	}
 	members, err := l.Districts.Members(ctx, parsed.District)
