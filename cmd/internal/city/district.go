@@ -31,7 +31,6 @@ type district struct {
 	client      *engine.Client // the operator, within the district
 	timeline    *organisation.Timeline
 	units       []organisation.Unit
-	people      map[string]organisation.Person
 	vacancies   map[string][]calendar.Pause // by unit
 
 	lastResultNumber int // the last that its book has given to a result
@@ -46,7 +45,6 @@ func (d *district) refresh(ctx context.Context) error {
 	d.client = d.city.Engine.Operator().InDistrict(d.name)
 	d.timeline = rosters[d.name].Timeline
 	d.units = d.timeline.Latest().Units()
-	d.people = rosters[d.name].People
 	d.cal, err = d.client.Calendar(ctx, "")
 	return err
 }
