@@ -60,7 +60,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 		got = append(got, trace.Clone())
 	}
 	want := []*Trace{
-		{Index: 0, Line: 8, Attrs: []Attribute{
+		{Index: 0, Attrs: []Attribute{
 			{Key: "concept:name", Text: "0010"},
 			{Key: "amount", Kind: Int, Text: "4.248252E8"},
 		}, Events: []Event{
@@ -74,8 +74,8 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 			}},
 			{Seq: 1, Attrs: []Attribute{{Key: "concept:name", Text: "B"}}},
 		}},
-		{Index: 1, Line: 22, Attrs: []Attribute{{Key: "concept:name", Text: "10"}}},
-		{Index: 2, Line: 24},
+		{Index: 1, Attrs: []Attribute{{Key: "concept:name", Text: "10"}}},
+		{Index: 2},
 	}
 	for _, trace := range append(got, want...) {
 		if len(trace.Attrs) == 0 {
@@ -124,7 +124,7 @@ func TestBlanksInValues(t *testing.T) {
 
 // Clone returns a copy that the reader does not overwrite.
 func (t *Trace) Clone() *Trace {
-	c := &Trace{Index: t.Index, Line: t.Line, Attrs: slices.Clone(t.Attrs), Events: slices.Clone(t.Events)}
+	c := &Trace{Index: t.Index, Attrs: slices.Clone(t.Attrs), Events: slices.Clone(t.Events)}
 	for i := range c.Events {
 		c.Events[i].Attrs = slices.Clone(c.Events[i].Attrs)
 	}

@@ -8,7 +8,6 @@ import (
 // trace must copy it.
 type Trace struct {
 	Index  int // position in the file, from 0
-	Line   int // where it begins
 	Attrs  []Attribute
 	Events []Event
 }

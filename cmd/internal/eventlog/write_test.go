@@ -120,9 +120,6 @@ func TestWrittenXESIsReadBack(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i := range got {
-			got[i].Line = 0
-		}
 		for _, trace := range want {
 			trace.Attrs = representable(trace.Attrs, inXML)
 			for i := range trace.Events {

@@ -121,7 +121,7 @@ func (r *xesReader) next() (bool, error) {
 
 // readTrace reads the trace whose start tag was just read.
 func (r *xesReader) readTrace() error {
-	r.trace = Trace{Index: r.index, Line: r.tags.line, Events: r.trace.Events[:0]}
+	r.trace = Trace{Index: r.index, Events: r.trace.Events[:0]}
 	r.index++
 	r.eventAttrs = r.eventAttrs[:0]
 	r.spans = r.spans[:0]
