@@ -147,6 +147,23 @@ func TestARequestInABacklogIsJudgedFromTheEntering(t *testing.T) {
 	}
 }
 
+func TestTheReplacementOfAnOverdueBacklogCaseMayAskForDocuments(t *testing.T) {
+	w := newWorld(t, "papers", standard(t))
+	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
+		f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
+	})
+	w.play(`
+		11/05/2026 08:00 desk open
+		11/05/2026 08:00 desk correction.received_earlier reason stated=02/03/2026_09:00
+		11/05/2026 09:00 desk correction.void reason
+		11/05/2026 09:00 expert correction.confirm`)
+	w.follow()
+	w.play(`
+		11/05/2026 09:10 desk open
+		11/05/2026 09:20 expert ask reason lacks=plan`)
+	w.wantFindings("improper-supplement")
+}
+
 // The case is due on 5 February, and a closure that is entered on the 11th makes that the 9th. The report ends on the 10th.
 func TestAClosureMovesTheDayOfTheApologyInAPastPeriod(t *testing.T) {
 	for name, c := range map[string]struct {

@@ -1,6 +1,7 @@
 package behaviour
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -228,6 +229,21 @@ func TestANameWithOtherDiacriticsReplacesNoVoidedCase(t *testing.T) {
 		if got := c.Row("ward", next.ID).Follows == voided; got != replaces {
 			t.Errorf("%s replaces the voided case: %t, want %t", name, got, replaces)
 		}
+	}
+}
+
+// By its own receipt on Tuesday 3 March, the second case is due on Monday the 9th.
+func TestANamesakesWayOutHidesNoDelayOfTheCaseItself(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{name: "Hà Văn Tư"}
+	Must(t, voidFiled(c, tu.file(c, Monday).ID, ""))
+	neglected, fresh := tu.file(c, march(3, 9)), tu.file(c, march(3, 10))
+	Must(t, c.Advance(t.Context(), march(12, 9)))
+	Must(t, voidFiled(c, neglected.ID, fresh.Number))
+
+	isOverdue := func(f view.Finding) bool { return f.Indicator == "overdue" }
+	if found := c.CaseOf("ward", neglected.ID).Findings; !slices.ContainsFunc(found, isOverdue) {
+		t.Errorf("the duplicate has only the findings %+v", found)
 	}
 }
 

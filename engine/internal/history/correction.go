@@ -4,8 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // The functions of this file serve those who quote a correction, or judge the mistake that it corrects. Whose time the
@@ -24,9 +26,27 @@ func (h *History) IsDuplicate() bool {
 	})
 }
 
-// HadNamesakesTimers reports whether the case was matched with a voided one by its applicant, and has been voided as a
-// duplicate since. That is how a desk undoes the link to a namesake, so the due dates that it missed were not its own.
-func (h *History) HadNamesakesTimers() bool { return h.Case.IsInferredReplacement() && h.IsDuplicate() }
+// HadNamesakesTimers reports whether the case was matched with a voided one by its applicant, and was voided as a
+// duplicate while it was in time by its own receipt. That is how a desk undoes the link to a namesake, so any due date
+// that it missed was not its own.
+func (h *History) HadNamesakesTimers() bool {
+	if !h.Case.IsInferredReplacement() || !h.IsDuplicate() {
+		return false
+	}
+
+	isLateByOwnReceipt := func(timer sla.Timer) bool {
+		if !timer.WasLate() {
+			return false
+		}
+		start := calendar.Later(timer.Started, h.Case.Arrived)
+		due, _, err := h.Calendar.Due(timer.Limit.Limit, start, timer.Pauses)
+		if err != nil { // the limit is a date, or ends beyond the calendar, so nothing refutes the delay
+			return true
+		}
+		return timer.Stopped.After(due)
+	}
+	return !slices.ContainsFunc(h.Case.Timers, isLateByOwnReceipt)
+}
 
 // StatedReceipts returns the entries that state when the application was received, in order. One that postpones the
 // receipt refutes those before it, which are left out.

@@ -60,13 +60,13 @@ func (c *Case) openingNotice() *string {
 		return new(c.say("This case replaces a voided one, so its time limits count from %s", from))
 	}
 
+	notice := orNull(view.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
 	adoptedAtReceipt := c.Register.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {
-		return new(c.say("Nothing that was done on paper stops the time limits. If the applicant supplied documents later, correct the receipt to that day. Finish a case on paper if it was already posted, because the posting would be repeated"))
+		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant supplied documents later, correct the receipt to that day. Finish a case on paper if it was already posted, because the posting would be repeated"))
 	}
-
-	return orNull(view.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
+	return notice
 }
 
 // withReceiptNotice adds to the notice of a replacement's opening, which may be nil, which receipt leads to the case.
@@ -83,7 +83,7 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 	if !c.File.IsInferredReplacement() {
 		return notice
 	}
-	return extendNotice(notice, c.say("If this is another person with the same name, enter their application again now, and void this case as its duplicate"))
+	return extendNotice(notice, c.say("If only the name has matched, and this is another person, enter their application again now, and void this case as its duplicate"))
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
