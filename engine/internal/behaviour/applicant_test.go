@@ -1,16 +1,21 @@
 package behaviour
 
 import (
+	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -210,6 +215,37 @@ func TestAnApplicantDoesNotFollowTheVoidedCaseOfANamesake(t *testing.T) {
 	}
 	if follows := c.Row("ward", tu.file(c, march(3, 9)).ID).Follows; follows != voided {
 		t.Errorf("the case that the desk entered again follows %q, want %s", follows, voided)
+	}
+}
+
+// privateReads counts how often an engine reads the personal values of cases.
+type privateReads struct {
+	store.Store
+	count atomic.Int64
+}
+
+func (s *privateReads) Private(ctx context.Context, district string, cases []uuid.UUID) ([][]store.PrivateValue, error) {
+	s.count.Add(1)
+	return s.Store.Private(ctx, district, cases)
+}
+
+// Law 9: somebody who has withdrawn many applications files the next at the same cost.
+func TestAnOpeningDoesNotReadEachEarlierCaseOfItsApplicant(t *testing.T) {
+	for _, who := range []filer{{id: "firm", name: "Công ty A"}, {number: "001090012345", name: "Hà Văn Tư"}} {
+		reads := &privateReads{Store: CityRunning(t, permitWithNumber).Store}
+		c := OpenCity(t, engine.Config{Store: reads, Calendars: procedures.Calendar})
+
+		var costs []int64
+		for range 12 {
+			reads.count.Store(0)
+			opened, err := c.OpenCase(t.Context(), who.opening())
+			Must(t, err)
+			costs = append(costs, reads.count.Load())
+			c.MustDo(opened.Case, "withdraw", "an", Monday)
+		}
+		if costs[11] > costs[1] {
+			t.Errorf("the openings of %s read personal values %v times", who.name, costs)
+		}
 	}
 }
 
