@@ -179,11 +179,15 @@ var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // isBacklog reports whether the draft dates the receipt before the district first adopted the procedure, for a case
 // that was opened soon after that adoption. Nobody could have entered such a case sooner. A stated receipt that is
-// dated further back does not qualify.
+// dated further back does not qualify. Since rules edition 6, a backlog stays one if its receipt is postponed, as to
+// the day on which the applicant supplied documents.
 func (d *env) isBacklog(e *Entry) bool {
-	stated := e.Correction.Stated
-	goesFurtherBack := d.c.Arrived.Before(d.c.Opened) && stated.Before(d.c.Arrived)
-	return !goesFurtherBack && d.isBacklogOpen(stated, d.c.Opened)
+	receipt := e.Correction.Stated
+	goesFurtherBack := d.c.Arrived.Before(d.c.Opened) && receipt.Before(d.c.Arrived)
+	if !d.isBeforeEdition6() {
+		receipt = calendar.Sooner(receipt, d.c.Arrived)
+	}
+	return !goesFurtherBack && d.isBacklogOpen(receipt, d.c.Opened)
 }
 
 // needsNoHead reports whether the draft enters a backlog while there is time to do so. Stated later, such a receipt

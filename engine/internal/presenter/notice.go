@@ -64,7 +64,7 @@ func (c *Case) openingNotice() *string {
 	adoptedAtReceipt := c.Register.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {
-		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant supplied documents later, correct the receipt to that day. Finish a case on paper if it was already posted, because the posting would be repeated"))
+		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came, or to this opening if they have not come yet. A case that was already posted is best finished on paper, because the posting would be repeated"))
 	}
 	return notice
 }
@@ -83,7 +83,7 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 	if !c.File.IsInferredReplacement() {
 		return notice
 	}
-	return extendNotice(notice, c.say("If only the name has matched, and this is another person, enter their application again now, and void this case as its duplicate"))
+	return extendNotice(notice, c.say("If only the name has matched, and this is another person: open the true replacement so that it follows the voided case, enter this application again, and void this case as its duplicate"))
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
