@@ -74,7 +74,7 @@ func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Fla
 func Placeholder(f *pflag.Flag) string { return strings.Join(f.Annotations[placeholderAnnotation], "") }
 
 // Require declares a flag that must be given.
-func (f Flags) Require(value *string, flag string, msg i18n.Msg, args ...any) {
+func (f Flags) Require(value any, flag string, msg i18n.Msg, args ...any) {
 	must(f.verb.MarkFlagRequired(f.Add(value, flag, msg, args...).Name))
 }
 
