@@ -173,6 +173,10 @@ func (c *Case) confirmers(at time.Time) string {
 // Doubt says what the case rests on that is in doubt, without a final full stop. It returns "" if nothing is.
 func (c *Case) Doubt() string {
 	file := c.File
+	if c.Register.HasLeft() && !file.Ended() {
+		left := view.FormatTime(c.Register.KnownUntil(c.Now), c.Calendar().Zone())
+		return c.say("The office has moved to another system, so the case is shown as it stood at %s", left)
+	}
 	if !file.IsInDoubt(c.Register.Timeline) {
 		return ""
 	}
