@@ -179,15 +179,16 @@ var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // isBacklog reports whether the draft dates the receipt before the district first adopted the procedure, for a case
 // that was opened soon after that adoption. Nobody could have entered such a case sooner. A stated receipt that is
-// dated further back does not qualify. Since rules edition 6, a backlog stays one if its receipt is postponed, as to
-// the day on which the applicant supplied documents.
+// dated further back does not qualify. Since rules edition 6, postponing a receipt, as to the day on which the
+// applicant supplied documents, neither makes a backlog nor ends one.
 func (d *env) isBacklog(e *Entry) bool {
-	receipt := e.Correction.Stated
-	goesFurtherBack := d.c.Arrived.Before(d.c.Opened) && receipt.Before(d.c.Arrived)
-	if !d.isBeforeEdition6() {
-		receipt = calendar.Sooner(receipt, d.c.Arrived)
+	stated := e.Correction.Stated
+	if stated.After(d.c.Arrived) && !d.isBeforeEdition6() {
+		return d.c.fold.isBacklog
 	}
-	return !goesFurtherBack && d.isBacklogOpen(receipt, d.c.Opened)
+
+	goesFurtherBack := d.c.Arrived.Before(d.c.Opened) && stated.Before(d.c.Arrived)
+	return !goesFurtherBack && d.isBacklogOpen(stated, d.c.Opened)
 }
 
 // needsNoHead reports whether the draft enters a backlog while there is time to do so. Stated later, such a receipt
@@ -379,11 +380,13 @@ func (c *Case) applyReceipt(e *Entry) {
 		supplied.came = e.Gap.From
 	} else {
 		c.Arrived = e.Gap.From
+		c.fold.isBacklog = e.Gap.Holder.IsZero()
 	}
 
 	if before := c.beforeEnding(); before != nil {
 		before.applyTimerChanges(e) // cannot fail, because an ending starts no timer
 		before.Arrived = c.Arrived
+		before.fold.isBacklog = c.fold.isBacklog
 		before.fold.supplies = c.fold.supplies
 		before.fold.hasPostponedReceipt = e.PostponesReceipt()
 	}

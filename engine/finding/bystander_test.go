@@ -155,8 +155,10 @@ func TestABacklogStaysOneIfItsReceiptIsPostponedPastTheAdoption(t *testing.T) {
 	w.play(`
 		25/05/2026 08:00 desk open
 		25/05/2026 08:00 desk correction.received_earlier reason stated=06/05/2026_09:00
-		25/05/2026 08:10 desk correction.received_earlier reason stated=11/05/2026_09:00
-		25/05/2026 08:20 expert correction.confirm`)
+		25/05/2026 08:10 desk correction.received_earlier reason stated=11/05/2026_08:00
+		25/05/2026 08:20 expert correction.confirm
+		25/05/2026 08:30 desk correction.received_earlier reason stated=11/05/2026_09:00
+		25/05/2026 08:40 expert correction.confirm`)
 	if !w.c.Arrived.Equal(at("11/05/2026 09:00")) || !w.c.HasMissedLimit() {
 		t.Fatalf("the case was received at %v; want it late by the later receipt", w.c.Arrived)
 	}

@@ -34,18 +34,29 @@ func (h *History) HadNamesakesTimers() bool {
 		return false
 	}
 
-	isLateByOwnReceipt := func(timer sla.Timer) bool {
-		if !timer.WasLate() {
+	for i := range h.Case.Timers {
+		timer := &h.Case.Timers[i]
+		// A past limit without a Seq was inherited from the voided case.
+		isOwnAndLate := func(past sla.PastLimit) bool { return past.Seq != 0 && h.isLateByOwnReceipt(past.Timer()) }
+		if h.isLateByOwnReceipt(timer) || slices.ContainsFunc(timer.Past, isOwnAndLate) {
 			return false
 		}
-		start := calendar.Later(timer.Started, h.Case.Arrived)
-		due, _, err := h.Calendar.Due(timer.Limit.Limit, start, timer.Pauses)
-		if err != nil { // the limit is a date, or ends beyond the calendar, so nothing refutes the delay
-			return true
-		}
-		return timer.Stopped.After(due)
 	}
-	return !slices.ContainsFunc(h.Case.Timers, isLateByOwnReceipt)
+	return true
+}
+
+// isLateByOwnReceipt reports whether a run that has stopped would be late even if it had not begun before the case
+// was received.
+func (h *History) isLateByOwnReceipt(run *sla.Timer) bool {
+	if !run.EndedLate() {
+		return false
+	}
+
+	due, _, err := h.Calendar.Due(run.Limit.Limit, calendar.Later(run.Started, h.Case.Arrived), run.Pauses)
+	if err != nil { // the limit is a date, or ends beyond the calendar, so nothing refutes the delay
+		return true
+	}
+	return run.Stopped.After(due)
 }
 
 // StatedReceipts returns the entries that state when the application was received, in order. One that postpones the
