@@ -19,6 +19,11 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 		askedNow = opened + "request case=1 by=an event=request.ask request=water\n"
 		answered = askedNow + "office case=1.2 by=chi event=object\n"
 		silent   = opened + "office case=1 by=binh event=halt\nwait for=168h\n"
+		reopened = `open case=1 procedure=consent by=an
+delay fault=stopped for=96h case=1 by=an event=request.ask request=guard due=3 crossing case=1.1 by=city/tam event=object
+each after=1.3 case=1.2 by=chi event=agree
+delay fault=undelivered for=49h case=1.2 by=chi event=correction.reopen crossing case=1 by=an event=correction.replace result_by=online
+`
 	)
 	for _, c := range []struct {
 		name, invariant, script, want string
@@ -44,6 +49,12 @@ func TestPlantedFaultsAreNoticed(t *testing.T) {
 		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
 		{"a punctual step is charged", "allowance", atWard, "has an excess", func(w *world) {
 			w.cases["1.1"].Account.Steps[0].ExcessSeconds = 1
+		}},
+		{"a reopened answer hides an excess", "lateness", reopened, "lowers the number of late steps", func(w *world) {
+			w.invariants["lateness"].(*lateness).lateSteps++ // as before the last step
+			for i := range w.cases["1"].Account.Steps {
+				w.cases["1"].Account.Steps[i].ExcessSeconds = 0
+			}
 		}},
 		{"a limit runs on", "silence", silent, "within a suspension", func(w *world) {
 			w.cases["1.1"].Ended = new(begin.Add(32 * time.Hour))
