@@ -131,6 +131,14 @@ func (co *Courier) dateOfMigration(ctx context.Context, key store.Key, c *casefi
 func (co *Courier) versionOfWritten(
 	ctx context.Context, state *register.State, child *writtenChild, at time.Time,
 ) (version int, appliesFrom time.Time, err error) {
+	// A version that is adopted again must not open the child in the time for which the procedure was withdrawn.
+	adopted := state.Timeline.VersionsBefore(child.Procedure, at)
+	adoptedByDate := state.Timeline.VersionsBefore(child.Procedure, calendar.Sooner(child.dated, at))
+	sinceDate := adopted[max(0, len(adoptedByDate)-1):]
+	if !slices.ContainsFunc(sinceDate, func(version int) bool { return version != 0 }) {
+		return 0, time.Time{}, nil
+	}
+
 	dated, err := co.machines.VersionAt(ctx, state, child.Procedure, child.dated)
 	if err != nil {
 		return 0, time.Time{}, err
@@ -145,7 +153,6 @@ func (co *Courier) versionOfWritten(
 		candidates = append(candidates, inForce)
 	}
 
-	adopted := state.Timeline.VersionsBefore(child.Procedure, at)
 	for _, version := range candidates {
 		published, err := co.machines.Find(ctx, child.Procedure, version)
 		if err != nil {
