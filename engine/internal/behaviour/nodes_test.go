@@ -109,6 +109,46 @@ func TestANodeDoesNotReadWhatItWrote(t *testing.T) {
 	})
 }
 
+// slowPoliceStore is a store in which the police's cases cannot be read in time while isSlow is set.
+type slowPoliceStore struct {
+	store.Store
+	isSlow atomic.Bool
+}
+
+func (s *slowPoliceStore) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
+	if s.isSlow.Load() && keys[0].District == "police" {
+		time.Sleep(3 * time.Second)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, errors.Join(store.ErrUnavailable, err)
+	}
+	return s.Store.Load(ctx, keys)
+}
+
+func TestRunOnceLeavesNoMessageToASlowDistrictUnreported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(Monday))
+		s := &slowPoliceStore{Store: memory.New(memory.Config{})}
+		c := NewCity(t, s, nil)
+		id := c.OpenNow()
+		Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: "consult", Actor: "an"})))
+
+		s.isSlow.Store(true)
+		for call := range 2 {
+			if err := c.RunOnce(t.Context()); err == nil {
+				t.Errorf("call %d reports no error, although the child is not open", call+1)
+			}
+		}
+
+		s.isSlow.Store(false)
+		Must(t, c.RunOnce(t.Context()))
+		if opened := c.Rows("police"); len(opened) != 1 {
+			t.Errorf("the police have %d cases, want the child", len(opened))
+		}
+		time.Sleep(3 * time.Second) // for the abandoned reads
+	})
+}
+
 func TestOneOfTwoNodesSweeps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
