@@ -11,6 +11,9 @@ import (
 // VoidedTitle takes the place of the state's title once a case is voided.
 var VoidedTitle = i18n.T("Voided as entered by mistake")
 
+// IsDuplicate reports whether the case was voided as the duplicate of another.
+func (c *Case) IsDuplicate() bool { return c.fold.isDuplicate }
+
 // checkVoid returns why a case cannot be voided, or a zero text.
 func checkVoid(c *Case) i18n.Text {
 	switch {
@@ -63,6 +66,7 @@ func (d *decider) endInPlace(e *Entry, outcome procedure.Outcome) error {
 func (c *Case) applyEndInPlace(e *Entry) {
 	c.Outcome = e.Outcome
 	c.Voided = e.Kind == Voided
+	c.fold.isDuplicate = c.Voided && e.Correction.DuplicateOf != ""
 	c.TransferredTo = e.TransferredTo
 	c.fold.endingBreaksFirstPromise = e.BreaksFirstPromise
 	c.fold.leftLate = c.IsTransferred() && c.HasMissedLimit() && e.Rules >= applicationEdition

@@ -129,14 +129,33 @@ func TestTheTimeOfAnOfficeThatWasAskedBeforeAVoidStaysWithIt(t *testing.T) {
 	w.wantParties("overdue")
 }
 
+// backlogCase returns a case that was received on a date, and is entered on Monday 11 May, the day of the adoption.
+func backlogCase(t *testing.T, received string) *world {
+	w := newWorld(t, "papers", standard(t))
+	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
+		f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
+	})
+	w.do("11/05/2026 08:00 desk open")
+	w.do("11/05/2026 08:00 desk correction.received_earlier reason stated=" + received + "_09:00")
+	return w
+}
+
+// Counted from its opening, the case would be due on Monday 18 May at 17:00.
+func TestABacklogCaseThatGoesBackToPaperCountsOnlyIfItWasKeptTooLong(t *testing.T) {
+	for voided, isCounted := range map[string]bool{"18/05/2026 16:00": false, "19/05/2026 09:00": true} {
+		w := backlogCase(t, "20/04/2026")
+		w.void(voided, "expert")
+
+		h := w.historyNow()
+		if row := finding.RowOf(h, finding.NotReplaced, h.Case.Arrived, h.Until); row.IsCounted() != isCounted {
+			t.Errorf("the case that was voided on %s counts as %+v", voided, row.Flow)
+		}
+	}
+}
+
 func TestTheReplacementOfABacklogCaseChargesNobodyWithTheBacklog(t *testing.T) {
 	for _, received := range []string{"20/04/2026", "04/05/2026"} { // late when it is entered, and due on that day
-		w := newWorld(t, "papers", standard(t))
-		w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
-			f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
-		})
-		w.do("11/05/2026 08:00 desk open")
-		w.do("11/05/2026 08:00 desk correction.received_earlier reason stated=" + received + "_09:00")
+		w := backlogCase(t, received)
 		w.void("11/05/2026 09:00", "expert")
 		w.replace("11/05/2026 09:00")
 		w.do("12/05/2026 09:00 expert sign")

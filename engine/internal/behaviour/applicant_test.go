@@ -291,10 +291,10 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 		isReplaced bool
 		isAllowed  bool
 	}{
-		"a namesake":           {byName, march(9, 10), true, true},
-		"the only replacement": {byName, march(9, 10), false, false},
-		"a day later":          {byName, march(10, 10), true, false},
-		"the same person":      {byNumber, march(9, 10), true, false},
+		"a namesake":          {byName, march(9, 10), true, true},
+		"no true replacement": {byName, march(9, 10), false, true},
+		"a day later":         {byName, march(10, 10), true, false},
+		"the same person":     {byNumber, march(9, 10), true, false},
 	} {
 		t.Run(what, func(t *testing.T) {
 			c := CityRunning(t, permitWithNumber)
@@ -320,6 +320,7 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 				return
 			}
 
+			Must(t, c.RunOnce(t.Context()))
 			if found := c.CaseOf("ward", mistaken.ID).Findings; len(found) > 0 {
 				t.Errorf("the namesake's first case still has the findings %+v", found)
 			}
@@ -331,7 +332,7 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 			missed, err := c.Cases(t.Context(), view.Query{Report: view.ReportFilter{MissedIn: weeks}})
 			Must(t, err)
 			if len(missed.Cases) != 1 || missed.Cases[0].ID == mistaken.ID {
-				t.Errorf("%d cases count as late, want only the true replacement", len(missed.Cases))
+				t.Errorf("%d cases count as late, want only the voided one or its true replacement", len(missed.Cases))
 			}
 
 			verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})

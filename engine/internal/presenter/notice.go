@@ -64,7 +64,7 @@ func (c *Case) openingNotice() *string {
 	adoptedAtReceipt := c.Register.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {
-		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came, or to this opening if they have not come yet. A case that was already posted is best finished on paper, because the posting would be repeated"))
+		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came, or to this opening if they have not come yet. If the case was already posted, void it and finish it on paper, because the posting would be repeated"))
 	}
 	return notice
 }
@@ -83,7 +83,7 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 	if !c.File.IsInferredReplacement() {
 		return notice
 	}
-	return extendNotice(notice, c.say("If only the name has matched, and this is another person: open the true replacement so that it follows the voided case, enter this application again, and void this case as its duplicate"))
+	return extendNotice(notice, c.say("If only the name has matched, and this is another person: enter this application again, and void this case as its duplicate. The true replacement must then name the voided case as the one that it follows"))
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
