@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -246,6 +247,31 @@ func TestAnOpeningDoesNotReadEachEarlierCaseOfItsApplicant(t *testing.T) {
 		if costs[11] > costs[1] {
 			t.Errorf("the openings of %s read personal values %v times", who.name, costs)
 		}
+	}
+}
+
+// numberReads records the districts in which an engine looks up a case number.
+type numberReads struct {
+	store.Store
+	districts sync.Map
+}
+
+func (s *numberReads) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
+	s.districts.Store(district, true)
+	return s.Store.CaseByNumber(ctx, district, n)
+}
+
+// On Citus, each other district would cost a query on another shard.
+func TestASearchForAnOwnNumberReadsNoOtherDistrict(t *testing.T) {
+	reads := &numberReads{Store: CityRunning(t, permitWithNumber).Store}
+	c := OpenCity(t, engine.Config{Store: reads, Calendars: procedures.Calendar})
+	number := filer{name: "Hà Văn Tư"}.file(c, Monday).Number
+
+	if found := c.FindCases("ward", view.Query{Text: number}); len(found) != 1 {
+		t.Errorf("the search finds %d cases", len(found))
+	}
+	if _, isRead := reads.districts.Load("police"); isRead {
+		t.Error("the number was looked up in the district of the police")
 	}
 }
 

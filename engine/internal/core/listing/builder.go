@@ -133,7 +133,7 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	}
 
 	collectLog := b.prepareCollector()
-	if err := b.findSuccessors(ctx); err != nil {
+	if err := b.findSuccessors(ctx, logs); err != nil {
 		return err
 	}
 	for _, log := range logs {
