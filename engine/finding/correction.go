@@ -11,8 +11,8 @@ import (
 )
 
 // Corrections counts the corrections that took effect on cases that a unit held, or held last. A void counts instead
-// for the unit that asked for it, and a reopening for the unit that is charged with the time since the ending or, if
-// none is, for the one that asked.
+// for the unit that asked for it. A reopening or a time of receipt counts for the unit that is charged with the time
+// in between or, if none is, for the one that asked.
 type Corrections struct {
 	District        string `json:"district"`         // the unit's district at the time
 	Unit            string `json:"unit"`             // the id of the unit
@@ -44,6 +44,8 @@ func unitOfCorrection(h *history.History, e *casefile.Entry, holder string) stri
 		return asker
 	case casefile.Reopened:
 		return cmp.Or(unitChargedUntil(h, e), asker)
+	case casefile.ReceivedEarlier:
+		return cmp.Or(e.Gap.Holder.Unit, asker)
 	}
 	return holder
 }
