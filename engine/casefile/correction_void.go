@@ -1,8 +1,10 @@
 package casefile
 
 import (
+	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
@@ -13,6 +15,45 @@ var VoidedTitle = i18n.T("Voided as entered by mistake")
 
 // IsDuplicate reports whether the case was voided as the duplicate of another.
 func (c *Case) IsDuplicate() bool { return c.fold.isDuplicate }
+
+// HadNamesakesTimers reports whether the case was matched with a voided one by its applicant, and was voided as a
+// duplicate while it was in time by its own receipt. That is how a desk undoes the link to a namesake, so any due date
+// that it missed was not its own.
+func (c *Case) HadNamesakesTimers(cal *calendar.Calendar) bool {
+	return c.IsInferredReplacement() && c.IsDuplicate() && c.isInTimeFrom(cal, c.Arrived)
+}
+
+// WentBackToPaper reports whether the case came from the backlog already overdue, and was voided while it was in time by
+// its opening. That is how a desk withdraws a case that was posted on paper, where the posting may have stopped the
+// timers. A replacement never qualifies, because it counts for the voided case too.
+func (c *Case) WentBackToPaper(cal *calendar.Calendar) bool {
+	if !c.Voided || !c.fold.isBacklog || !c.Predecessor.Receipt.IsZero() {
+		return false
+	}
+	wasOverdue := func(t sla.Timer) bool { return !t.FirstDue.IsZero() && t.FirstDue.Before(c.Opened) }
+	return slices.ContainsFunc(c.Timers, wasOverdue) && c.isInTimeFrom(cal, c.Opened)
+}
+
+// isInTimeFrom reports whether no run that has stopped would be late if none had begun before start.
+func (c *Case) isInTimeFrom(cal *calendar.Calendar, start time.Time) bool {
+	isLate := func(run *sla.Timer) bool {
+		if !run.EndedLate() {
+			return false
+		}
+		due, _, err := cal.Due(run.Limit.Limit, calendar.Later(run.Started, start), run.Pauses)
+		// If the limit is a date, or ends beyond the calendar, nothing refutes the delay.
+		return err != nil || run.Stopped.After(due)
+	}
+	// A past limit without a Seq was inherited from a voided case.
+	isOwnAndLate := func(past sla.PastLimit) bool { return past.Seq != 0 && isLate(past.Timer()) }
+
+	for i := range c.Timers {
+		if timer := &c.Timers[i]; isLate(timer) || slices.ContainsFunc(timer.Past, isOwnAndLate) {
+			return false
+		}
+	}
+	return true
+}
 
 // checkVoid returns why a case cannot be voided, or a zero text.
 func checkVoid(c *Case) i18n.Text {

@@ -29,7 +29,7 @@ var (
 )
 
 func (d missingApology) find(s *search) {
-	if s.HadNamesakesTimers() {
+	if s.Case.HadNamesakesTimers(s.Calendar) {
 		return
 	}
 

@@ -141,14 +141,21 @@ func backlogCase(t *testing.T, received string) *world {
 }
 
 // Counted from its opening, the case would be due on Monday 18 May at 17:00.
-func TestABacklogCaseThatGoesBackToPaperCountsOnlyIfItWasKeptTooLong(t *testing.T) {
-	for voided, isCounted := range map[string]bool{"18/05/2026 16:00": false, "19/05/2026 09:00": true} {
-		w := backlogCase(t, "20/04/2026")
-		w.void(voided, "expert")
+func TestAVoidedBacklogCaseCountsOnlyIfItBecameLateHere(t *testing.T) {
+	for _, c := range []struct {
+		received, voided string
+		isCounted        bool
+	}{
+		{"20/04/2026", "18/05/2026 16:00", false},
+		{"20/04/2026", "19/05/2026 09:00", true},
+		{"05/05/2026", "13/05/2026 09:00", true}, // due on 12 May
+	} {
+		w := backlogCase(t, c.received)
+		w.void(c.voided, "expert")
 
 		h := w.historyNow()
-		if row := finding.RowOf(h, finding.NotReplaced, h.Case.Arrived, h.Until); row.IsCounted() != isCounted {
-			t.Errorf("the case that was voided on %s counts as %+v", voided, row.Flow)
+		if row := finding.RowOf(h, finding.NotReplaced, h.Case.Arrived, h.Until); row.IsCounted() != c.isCounted {
+			t.Errorf("the case of %s that was voided on %s counts as %+v", c.received, c.voided, row.Flow)
 		}
 	}
 }

@@ -294,6 +294,8 @@ func TestANameWithOtherDiacriticsReplacesNoVoidedCase(t *testing.T) {
 	}
 }
 
+func isOverdueFinding(f view.Finding) bool { return f.Indicator == "overdue" }
+
 // By its own receipt on Tuesday 3 March, the second case is due on Monday the 9th.
 func TestANamesakesWayOutHidesNoDelayOfTheCaseItself(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
@@ -303,8 +305,7 @@ func TestANamesakesWayOutHidesNoDelayOfTheCaseItself(t *testing.T) {
 	Must(t, c.Advance(t.Context(), march(12, 9)))
 	Must(t, voidFiled(c, neglected.ID, fresh.Number))
 
-	isOverdue := func(f view.Finding) bool { return f.Indicator == "overdue" }
-	if found := c.CaseOf("ward", neglected.ID).Findings; !slices.ContainsFunc(found, isOverdue) {
+	if found := c.CaseOf("ward", neglected.ID).Findings; !slices.ContainsFunc(found, isOverdueFinding) {
 		t.Errorf("the duplicate has only the findings %+v", found)
 	}
 }
@@ -346,9 +347,13 @@ func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 				return
 			}
 
+			c.CheckAudit() // also before the summaries have caught up
 			Must(t, c.RunOnce(t.Context()))
 			if found := c.CaseOf("ward", mistaken.ID).Findings; len(found) > 0 {
 				t.Errorf("the namesake's first case still has the findings %+v", found)
+			}
+			if found := c.CaseOf("ward", late).Findings; slices.ContainsFunc(found, isOverdueFinding) == x.isReplaced {
+				t.Errorf("the voided case has the findings %+v", found)
 			}
 
 			if due := Deref(fresh.ResultDue); !due.Equal(march(13, 17)) {

@@ -64,7 +64,7 @@ func (c *Case) openingNotice() *string {
 	adoptedAtReceipt := c.Register.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {
-		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came, or to this opening if they have not come yet. If the case was already posted, void it and finish it on paper, because the posting would be repeated"))
+		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came. If they have not come yet, correct it to this opening, and record the request today. If the case was already posted, void it and finish it on paper, because the posting would be repeated"))
 	}
 	return notice
 }

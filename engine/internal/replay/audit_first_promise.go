@@ -50,7 +50,9 @@ func (ca *caseAudit) noteFirstPromise() {
 // replaces. The two share one promise. A late void keeps it, or a replacement with a longer limit would hide the
 // lateness.
 func (ca *caseAudit) isCountedAcrossVoid() bool {
-	if ca.history.HadNamesakesTimers() { // the promise was another person's; uncountingActs lists the case if it was late
+	// In these two, the promise was another person's or is kept on paper. uncountingActs lists the case if it was late.
+	cal := ca.history.Calendar
+	if ca.c.HadNamesakesTimers(cal) || (ca.c.WentBackToPaper(cal) && !ca.replacement.Stands()) {
 		return true
 	}
 
@@ -58,7 +60,7 @@ func (ca *caseAudit) isCountedAcrossVoid() bool {
 	if isReplacement && ca.earlier.HasMissedLimit() {
 		return true
 	}
-	return ca.replacement != finding.NotReplaced && !ca.c.HasMissedLimit()
+	return ca.replacement.Stands() && !ca.c.HasMissedLimit()
 }
 
 // notePassing keeps the buck-passing of the case for countPassing.
@@ -215,9 +217,12 @@ func (ca *caseAudit) uncountingActs() []act {
 	for i := range ca.entries {
 		switch entry := &ca.entries[i]; entry.Kind {
 		case casefile.Voided:
-			// A duplicate leaves the rate at once. Any other late case counts until it is replaced.
-			if entry.Correction.DuplicateOf != "" && isLate {
+			// These two leave the rate at once. Any other late case counts until it is replaced.
+			switch {
+			case ca.c.IsDuplicate() && isLate:
 				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil))
+			case ca.c.WentBackToPaper(ca.history.Calendar):
+				acts = append(acts, entryAct(view.CheckCorrection, entry, entry.Correction.By, textVoidedBacklog, nil))
 			}
 
 		case casefile.Reopened:
