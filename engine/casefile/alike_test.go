@@ -102,14 +102,14 @@ func (h *history) differsByClosedDays(other *world, now, there time.Time) bool {
 
 // promisesTooEarly reports whether a command promises a day that is not after the due date, which depends on the
 // closed days.
-func (w *world) promisesTooEarly(cmd *Command) bool {
-	timer := w.c.ResultTimer()
-	if cmd == nil || timer == nil || timer.Due.IsZero() {
+func (w *world) promisesTooEarly(cmd *Command, now time.Time) bool {
+	due := (&env{c: w.c, cal: w.cal}).dueBeforePromise(now)
+	if cmd == nil || due.IsZero() {
 		return false
 	}
 	return slices.ContainsFunc(cmd.Inputs, func(input Input) bool {
 		day, isDate := calendar.ParseDate(input.Text)
-		return input.Name == "promised" && isDate && day <= w.cal.DueDate(timer.Due)
+		return input.Name == "promised" && isDate && day <= w.cal.DueDate(due)
 	})
 }
 
@@ -137,7 +137,7 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 		if cmd != nil && cmd.End != nil {
 			cmd.End.At = now // an earlier end would be a different working time in each district
 		}
-		if h.promisesTooEarly(cmd) != other.promisesTooEarly(translated(cmd, there.Sub(now))) {
+		if h.promisesTooEarly(cmd, now) != other.promisesTooEarly(translated(cmd, there.Sub(now)), there) {
 			return ""
 		}
 
