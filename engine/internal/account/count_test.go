@@ -248,12 +248,12 @@ func (s *sheet) count(end, limit int) result {
 	r := result{Spans: tally{}, Charges: tally{}, Shares: tally{}}
 
 	used := map[int]int{}
-	isMissed := map[int]bool{}
+	lastMissed := map[int]int{} // the greatest extension with which each run was late
 	for _, m := range s.minutes {
 		used[m.run]++
 		if m.run > 0 && used[m.run] > limit+m.extension {
 			r.Lateness++
-			isMissed[m.run] = true
+			lastMissed[m.run] = m.extension
 		}
 
 		m = s.ruled(m)
@@ -263,8 +263,13 @@ func (s *sheet) count(end, limit int) result {
 		r.Spans[m.reason+" "+m.party]++
 	}
 
+	// The minutes after an extension that was kept had no part in the lateness before it.
+	isUnderMissedLimit := func(m minute) bool {
+		extension, isMissed := lastMissed[m.run]
+		return isMissed && m.extension <= extension
+	}
 	for _, row := range s.rows(end) {
-		isShared := slices.ContainsFunc(row, func(m minute) bool { return isMissed[m.run] })
+		isShared := slices.ContainsFunc(row, isUnderMissedLimit)
 		for party, minutes := range s.chargesOf(row, true) {
 			r.Charges[party] += minutes
 			if isShared {
