@@ -436,10 +436,17 @@ func (d *decider) recountFromReceipt(e *Entry, name string, run int) error {
 // refitRest lets a current step that has the rest of the total end on the total's corrected due date. The step stays
 // as it is during a pause, and if the total had run out before it began.
 func (d *decider) refitRest(e *Entry, totalDue time.Time) error {
+	totalPast := d.draftTimer(e, totalName(d.m)).Past
 	step := d.draftTimer(e, sla.Step)
 	limits := d.allowance(sla.Step).Limits
 	hasRest := step.LimitIndex < len(limits) && limits[step.LimitIndex].Limit.IsRest
-	if !hasRest || !step.Active || step.Paused() {
+	if !hasRest || !step.Active {
+		return nil
+	}
+	if e.PostponesReceipt() && !d.isBeforeEdition6() {
+		refitPastRest(e, step, totalPast)
+	}
+	if step.Paused() {
 		return nil
 	}
 
@@ -479,6 +486,23 @@ func (d *decider) refitRest(e *Entry, totalDue time.Time) error {
 		DueAhead:   runsAgain && !d.isBeforeEdition6(),
 	})
 	return nil
+}
+
+// refitPastRest lets the missed limits of a step with the rest of the total end with the total's recounted ones, where
+// one extension has replaced both. Otherwise the step would stay late by the receipt that the draft refutes.
+func refitPastRest(e *Entry, step *sla.Timer, totalPast []sla.PastLimit) {
+	for i, past := range step.Past {
+		isReplacedWithIt := func(other sla.PastLimit) bool { return other.Seq == past.Seq }
+		k := slices.IndexFunc(totalPast, isReplacedWithIt)
+		if k < 0 || past.Run != step.Run || !past.EndedLate() {
+			continue
+		}
+
+		if due := totalPast[k].Due; due.After(past.Due) {
+			recount := sla.Change{Timer: sla.Step, Kind: sla.Recount, Run: step.Run, Past: i + 1, OldDue: past.Due, Due: due}
+			e.TimerChanges = append(e.TimerChanges, recount)
+		}
+	}
 }
 
 // dueByReceipt returns the recounted date if it has moved in the same direction as the receipt, and else the old one.
