@@ -2,7 +2,7 @@
 # Compares the packages that version 1 will keep with the previous release, and fails if the changelog omits a break.
 set -euo pipefail
 
-previous=0.5.0 commit=261f99f7c5de2d8077de4ffc8339b77a628b8b37
+previous=0.6.0 commit=7235f570eca1c29a4fe8665013b2f8b92bf0442f
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
