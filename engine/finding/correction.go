@@ -42,18 +42,16 @@ func unitOfCorrection(h *history.History, e *casefile.Entry, holder string) stri
 	switch e.Kind {
 	case casefile.Voided:
 		return asker
-	case casefile.Reopened:
-		return cmp.Or(unitChargedUntil(h, e), asker)
-	case casefile.ReceivedEarlier:
-		return cmp.Or(e.Gap.Holder.Unit, asker)
+	case casefile.Reopened, casefile.ReceivedEarlier:
+		return cmp.Or(unitChargedBy(h, e), asker)
 	}
 	return holder
 }
 
-// unitChargedUntil returns the unit whose time it was between a false ending and its reopening, or "".
-func unitChargedUntil(h *history.History, reopening *casefile.Entry) string {
+// unitChargedBy returns the unit that is charged with the time which a correction accounts for in hindsight, or "".
+func unitChargedBy(h *history.History, correction *casefile.Entry) string {
 	for _, span := range account.Of(h).Spans {
-		if span.Correction == casefile.Reopened && span.Entry == reopening.Seq {
+		if span.Correction == correction.Kind && span.Entry == correction.Seq {
 			return span.Unruled.Party.Unit
 		}
 	}
