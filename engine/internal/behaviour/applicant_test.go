@@ -310,6 +310,49 @@ func TestANamesakesWayOutHidesNoDelayOfTheCaseItself(t *testing.T) {
 	}
 }
 
+// The first case is due on Friday 6 March.
+func TestALateCaseCountsAgainIfItsReplacementIsVoidedAsADuplicate(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{name: "Hà Văn Tư"}
+	late := tu.file(c, Monday).ID
+	fresh := tu.file(c, march(9, 9))
+	Must(t, voidFiled(c, late, ""))
+
+	opening := tu.opening()
+	opening.Follows = late
+	replacement, err := c.OpenCase(t.Context(), opening)
+	Must(t, err)
+	Must(t, voidFiled(c, replacement.Case, fresh.Number))
+	Must(t, c.RunOnce(t.Context()))
+
+	missed := c.CaseIDs(view.Query{Report: view.ReportFilter{MissedIn: "2026"}})
+	if !slices.Equal(missed, []string{late}) {
+		t.Errorf("%v count as late, want only %s", missed, late)
+	}
+	c.CheckAudit()
+}
+
+// The second case is late by its own receipt too, so its finding includes the time of the voided one.
+func TestALateDuplicateAndTheCaseThatItReplacedHaveOneFinding(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{name: "Hà Văn Tư"}
+	late := tu.file(c, Monday).ID
+	Must(t, c.Advance(t.Context(), march(9, 8)))
+	Must(t, voidFiled(c, late, ""))
+
+	neglected, fresh := tu.file(c, march(9, 9)), tu.file(c, march(9, 10))
+	Must(t, c.Advance(t.Context(), march(18, 9)))
+	Must(t, voidFiled(c, neglected.ID, fresh.Number))
+	Must(t, c.RunOnce(t.Context()))
+
+	for id, want := range map[string]bool{late: false, neglected.ID: true} {
+		if found := c.CaseOf("ward", id).Findings; slices.ContainsFunc(found, isOverdueFinding) != want {
+			t.Errorf("the case %s has the findings %+v", id, found)
+		}
+	}
+	c.CheckAudit()
+}
+
 func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
 	byName, byNumber := filer{name: "Hà Văn Tư"}, filer{name: "Hà Văn Tư", number: "001090012345"}
 	for what, x := range map[string]struct {

@@ -368,7 +368,7 @@ func (cs *Cases) ReplacementOf(
 			if err != nil {
 				return finding.NotReplaced, err
 			}
-			replacement = max(replacement, finding.ReplacementBy(follower.Case))
+			replacement = max(replacement, finding.ReplacementBy(follower.Case, state.LatestCalendar()))
 		}
 	}
 	return replacement, damage
