@@ -1,6 +1,11 @@
 package finding_test
 
-import "testing"
+import (
+	"slices"
+	"testing"
+
+	"github.com/motcua/motcua/engine/finding"
+)
 
 // earlier is the story of a case that was entered at an instant, and received on paper before.
 func earlier(entered, received string) string {
@@ -50,4 +55,39 @@ func TestARequestForAttachmentsCountsFromTheReceipt(t *testing.T) {
 	w.follow()
 	w.play("06/03/2026 09:10 desk open\n06/03/2026 10:00" + ask)
 	w.wantParties("improper-supplement", "held appraiser/appraiser2")
+}
+
+// By the receipt that is stated first, the case is due on Monday 11 May, the day of the request.
+func TestALaterReceiptRefutesARequestAtTheDeadline(t *testing.T) {
+	mistyped := newWorld(t, "papers", standard(t))
+	mistyped.play(`
+		11/05/2026 08:00 desk open
+		11/05/2026 08:00 desk correction.received_earlier reason stated=04/05/2026_09:00
+		11/05/2026 08:00 expert correction.confirm`)
+
+	for _, w := range []*world{mistyped, backlogCase(t, "04/05/2026")} {
+		w.play(`
+			11/05/2026 16:00 expert ask reason lacks=plan
+			11/05/2026 16:10 desk2 correction.received_earlier reason stated=11/05/2026_08:00
+			11/05/2026 16:20 desk correction.confirm`)
+		w.nothingBut()
+	}
+}
+
+// The case is due on Monday 11 May by either receipt.
+func TestASlightlyLaterReceiptExcusesNoRequestAtTheDeadline(t *testing.T) {
+	w := newWorld(t, "papers", standard(t))
+	w.play(`
+		04/05/2026 10:00 desk open
+		04/05/2026 10:00 desk correction.received_earlier reason stated=04/05/2026_08:00
+		04/05/2026 10:00 expert correction.confirm
+		11/05/2026 16:00 expert ask reason lacks=plan
+		12/05/2026 09:00 desk supplied plan
+		12/05/2026 09:10 desk correction.received_earlier reason stated=04/05/2026_09:00
+		12/05/2026 09:20 expert correction.confirm`)
+
+	isAtDeadline := func(f finding.Finding) bool { return f.Indicator == "improper-supplement" && f.Timer == "legal" }
+	if found := w.findings(); !slices.ContainsFunc(found, isAtDeadline) {
+		t.Errorf("found only %+v", found)
+	}
 }
