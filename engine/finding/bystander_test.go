@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 )
 
@@ -198,19 +197,7 @@ func TestAClosureMovesTheDayOfTheApologyInAPastPeriod(t *testing.T) {
 			register := correctedWorld{w, w.calendar, at("11/02/2026 09:00")}
 			w.close("11/02/2026 09:00", "2026-02-03", "2026-02-04")
 
-			survey := finding.Survey{
-				Register: register,
-				Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
-				To:       at("10/02/2026 17:00"),
-			}
-			for i := range w.entries {
-				if err := survey.Add(w.c.ID, &w.entries[i]); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if err := survey.Finish(); err != nil {
-				t.Fatal(err)
-			}
+			survey := w.surveyUntil(register, "10/02/2026 17:00")
 			found := slices.DeleteFunc(survey.Cases, func(f finding.CaseFinding) bool { return f.Indicator != "missing-apology" })
 			if (len(found) > 0) != c.isMissing {
 				t.Fatalf("found %+v", found)

@@ -50,8 +50,16 @@ func unitOfCorrection(h *history.History, e *casefile.Entry, holder string) stri
 
 // unitChargedBy returns the unit that is charged with the time which a correction accounts for in hindsight, or "".
 func unitChargedBy(h *history.History, correction *casefile.Entry) string {
+	kind := correction.Kind
+	seq := correction.Seq
+	// The account puts a supplement's corrected time with the entry that ended the wait.
+	if supply := correction.Correction.Supply; supply != 0 {
+		kind = casefile.Moved
+		seq = supply
+	}
+
 	for _, span := range account.Of(h).Spans {
-		if span.Correction == correction.Kind && span.Entry == correction.Seq {
+		if span.Correction == kind && span.Entry == seq {
 			return span.Unruled.Party.Unit
 		}
 	}

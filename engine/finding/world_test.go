@@ -67,6 +67,25 @@ func (w *world) load(cases []casefile.CaseRef) (journals []history.Journal, err 
 	return journals, nil
 }
 
+// surveyUntil returns the finished survey of the case for a period that ends at a time.
+func (w *world) surveyUntil(register finding.Register, end string) *finding.Survey {
+	w.t.Helper()
+	survey := &finding.Survey{
+		Register: register,
+		Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
+		To:       at(end),
+	}
+	for i := range w.entries {
+		if err := survey.Add(w.c.ID, &w.entries[i]); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+	if err := survey.Finish(); err != nil {
+		w.t.Fatal(err)
+	}
+	return survey
+}
+
 // findings returns the findings until now.
 func (w *world) findings() []finding.Finding {
 	w.t.Helper()
