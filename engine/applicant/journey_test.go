@@ -186,7 +186,7 @@ func TestAReplacementReachesOnlyAnUnchangedApplicant(t *testing.T) {
 		"another name with her id":     {id: "ann", name: "Bob Baker", follows: journeyKey},
 		"nothing to compare":           {follows: journeyKey},
 		"only her id":                  {id: "ann", follows: journeyKey, inherits: true},
-		"an inferred replacement":      {name: "Ann Archer"},
+		"an inferred replacement":      {id: "ann", name: "Ann Archer"},
 	} {
 		t.Run(what, func(t *testing.T) {
 			j := newJourney(t)

@@ -58,8 +58,11 @@ func TestAReplacementMustFollowTheLastVoidedCase(t *testing.T) {
 	}
 
 	opening.Follows = j.current
+	opening.Applicant = "ann"
 	opened, err := j.clerk().OpenCase(t.Context(), opening)
 	j.ok(err)
 	j.current = opened.Number
-	j.want("the code of the last replacement", j.printed().Code, j.filed.Code)
+
+	// The second case may have been a namesake's, who then has the first receipt too.
+	j.want("the receipt of the last replacement", j.printed().Number, opened.Number)
 }

@@ -2,6 +2,7 @@ package casefile
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -16,12 +17,9 @@ var VoidedTitle = i18n.T("Voided as entered by mistake")
 // IsDuplicate reports whether the case was voided as the duplicate of another.
 func (c *Case) IsDuplicate() bool { return c.fold.isDuplicate }
 
-// HadNamesakesTimers reports whether the case was matched with a voided one by its applicant, and was voided as a
-// duplicate while it was in time by its own receipt. That is how a desk undoes the link to a namesake, so any due date
-// that it missed was not its own.
-func (c *Case) HadNamesakesTimers(cal *calendar.Calendar) bool {
-	return c.IsInferredReplacement() && c.IsDuplicate() && c.isInTimeFrom(cal, c.Arrived)
-}
+// IsVoidedReplacement reports whether the case took over the time of a voided one, and was voided too. That is how a
+// desk undoes the link to a namesake, so its values may be another person's, and two people may have its receipt.
+func (c *Case) IsVoidedReplacement() bool { return c.Voided && !c.Predecessor.Receipt.IsZero() }
 
 // WentBackToPaper reports whether the case came from the backlog already overdue, and was voided while it was in time by
 // its opening. That is how a desk withdraws a case that was posted on paper, where the posting may have stopped the
@@ -31,28 +29,43 @@ func (c *Case) WentBackToPaper(cal *calendar.Calendar) bool {
 		return false
 	}
 	wasOverdue := func(t sla.Timer) bool { return !t.FirstDue.IsZero() && t.FirstDue.Before(c.Opened) }
-	return slices.ContainsFunc(c.Timers, wasOverdue) && c.isInTimeFrom(cal, c.Opened)
+	return slices.ContainsFunc(c.Timers, wasOverdue) && c.isInTimeByOpening(cal)
 }
 
-// isInTimeFrom reports whether no run that has stopped would be late if none had begun before start.
-func (c *Case) isInTimeFrom(cal *calendar.Calendar, start time.Time) bool {
+// isInTimeByOpening reports whether no run that has stopped would be late if none had begun before the opening.
+func (c *Case) isInTimeByOpening(cal *calendar.Calendar) bool {
 	isLate := func(run *sla.Timer) bool {
 		if !run.EndedLate() {
 			return false
 		}
-		due, _, err := cal.Due(run.Limit.Limit, calendar.Later(run.Started, start), run.Pauses)
+		due, _, err := cal.Due(run.Limit.Limit, calendar.Later(run.Started, c.Opened), run.Pauses)
 		// If the limit is a date, or ends beyond the calendar, nothing refutes the delay.
 		return err != nil || run.Stopped.After(due)
 	}
-	// A past limit without a Seq was inherited from a voided case.
-	isOwnAndLate := func(past sla.PastLimit) bool { return past.Seq != 0 && isLate(past.Timer()) }
+	isPastLate := func(past sla.PastLimit) bool { return isLate(past.Timer()) }
 
 	for i := range c.Timers {
-		if timer := &c.Timers[i]; isLate(timer) || slices.ContainsFunc(timer.Past, isOwnAndLate) {
+		if timer := &c.Timers[i]; isLate(timer) || slices.ContainsFunc(timer.Past, isPastLate) {
 			return false
 		}
 	}
 	return true
+}
+
+// FollowsNone is what an opening names as its earlier case to say that it replaces none of Command.Namesakes.
+const FollowsNone = "none"
+
+// checkNamesakes refuses an opening that may replace a voided case, until the officer says whether it does. A guess
+// would either give a stranger that case's delay, or give the office its time anew.
+func (d *env) checkNamesakes() error {
+	if len(d.cmd.Namesakes) == 0 {
+		return nil
+	}
+
+	reason := i18n.T(
+		"an application under this name was or is being voided (%s); check with the applicant whether this one replaces it",
+		strings.Join(d.cmd.Namesakes, ", "))
+	return d.refuse(CodeSameName, reason, d.cmd.Namesakes...)
 }
 
 // checkVoid returns why a case cannot be voided, or a zero text.

@@ -29,10 +29,6 @@ var (
 )
 
 func (d missingApology) find(s *search) {
-	if s.Case.HadNamesakesTimers(s.Calendar) {
-		return
-	}
-
 	for i := range s.Entries {
 		d.findOmitted(s, &s.Entries[i])
 	}

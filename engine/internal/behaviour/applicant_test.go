@@ -2,6 +2,7 @@ package behaviour
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -15,6 +16,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -132,6 +135,12 @@ func TestAVoidedCaseOfACommonNameIsReplacedUnderAnotherProcedureAfterAMerger(t *
 	Must(t, ErrOf(merged.Do(t.Context(), mistake, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 
 	o.ID, o.Procedure = "", "licence"
+	namesakes := namesakesOf(ErrOf(merged.OpenCase(t.Context(), o)))
+	if len(namesakes) != 1 {
+		t.Fatalf("the desk is asked about %v, want the voided case", namesakes)
+	}
+
+	o.Follows = namesakes[0]
 	replacement, err := merged.OpenCase(t.Context(), o)
 	Must(t, err)
 	if got := entryOf(replacement).Opening.Follows; got != mistake {
@@ -143,7 +152,7 @@ func TestAVoidedCaseOfACommonNameIsReplacedUnderAnotherProcedureAfterAMerger(t *
 // The clerk tells the applicant the date that the form shows, so it must be the date on the receipt.
 func TestTheFormOfAReplacementShowsTheDateThatItTakesOver(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
-	tu, mai := filer{name: "Hà Văn Tư"}, filer{name: "Lê Thị Mai"}
+	tu, mai := filer{id: "tu", name: "Hà Văn Tư"}, filer{name: "Lê Thị Mai"}
 	voided := tu.file(c, march(2, 9)).ID
 	Must(t, ErrOf(c.Do(t.Context(), voided, engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
 	Must(t, c.Advance(t.Context(), march(4, 9)))
@@ -152,7 +161,7 @@ func TestTheFormOfAReplacementShowsTheDateThatItTakesOver(t *testing.T) {
 		opening engine.Opening
 		due     time.Time
 	}{
-		"the same name":     {tu.opening(), march(6, 17)},
+		"the same id":       {tu.opening(), march(6, 17)},
 		"a named case":      {blank, march(6, 17)},
 		"another applicant": {mai.opening(), march(10, 17)},
 	} {
@@ -214,8 +223,8 @@ func TestAnApplicantDoesNotFollowTheVoidedCaseOfANamesake(t *testing.T) {
 	if follows := c.Row("ward", opened.Case).Follows; follows != "" {
 		t.Errorf("the namesake's case follows %s", follows)
 	}
-	if follows := c.Row("ward", tu.file(c, march(3, 9)).ID).Follows; follows != voided {
-		t.Errorf("the case that the desk entered again follows %q, want %s", follows, voided)
+	if _, err := c.OpenCase(t.Context(), tu.opening()); len(namesakesOf(err)) != 1 {
+		t.Errorf("the desk's opening gives %v, want a question about the voided case", err)
 	}
 }
 
@@ -281,32 +290,96 @@ func voidFiled(c *City, id, original string) error {
 	return ErrOf(c.Do(c.T.Context(), id, engine.Command{Event: engine.Void, Actor: "an", Input: input}))
 }
 
-func TestANameWithOtherDiacriticsReplacesNoVoidedCase(t *testing.T) {
-	for name, replaces := range map[string]bool{"Lê Thị Hoà": true, "le thi hoa": true, "Lê Thị Hoa": false} {
-		c := CityRunning(t, permitWithNumber)
-		voided := filer{name: "Lê Thị Hòa"}.file(c, Monday).ID
-		Must(t, voidFiled(c, voided, ""))
+// following opens a case now, with a value for Opening.Follows.
+func (f filer) following(c *City, earlier string) view.CaseDetail {
+	c.T.Helper()
+	opening := f.opening()
+	opening.Follows = earlier
+	return c.CaseOf("ward", mustOpen(c, opening))
+}
 
-		next := filer{name: name}.file(c, march(3, 9))
-		if got := c.Row("ward", next.ID).Follows == voided; got != replaces {
-			t.Errorf("%s replaces the voided case: %t, want %t", name, got, replaces)
-		}
+// namesakesOf returns the cases about which an error asks the desk.
+func namesakesOf(err error) []string {
+	if refused, ok := errors.AsType[*errs.RefusedError](err); ok && refused.Detail.Code == "same_name" {
+		return refused.Detail.Names
+	}
+	return nil
+}
+
+func TestTheDeskIsAskedAboutEveryVoidedCaseOfAName(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	first := filer{name: "Lê Thị Hòa"}.file(c, Monday)
+	second := filer{name: "Lê Thị Hoa"}.file(c, Monday)
+	Must(t, voidFiled(c, first.ID, ""))
+	Must(t, voidFiled(c, second.ID, ""))
+
+	opening := filer{name: "le thi hoa"}.opening()
+	want := []string{first.Number, second.Number}
+	if _, err := c.OpenCase(t.Context(), opening); !slices.Equal(namesakesOf(err), want) {
+		t.Errorf("the opening gives %v, want a question about %v", err, want)
+	}
+
+	form, err := c.OpeningOptions(t.Context(), opening)
+	Must(t, err)
+	if refusal := Deref(form.Options[0].Refusal); !slices.Equal(refusal.Names, want) || form.ResultDue != nil {
+		t.Errorf("the form has the refusal %+v and the date %v", refusal, form.ResultDue)
+	}
+
+	// A longer name is another one.
+	mustOpen(c, filer{name: "Lê Thị Hòa An"}.opening())
+
+	// The replacement keeps Friday 6 March, and its case is not asked about again.
+	Must(t, c.Advance(t.Context(), march(5, 9)))
+	replacement := filer{name: "LÊ THỊ HOÀ"}.following(c, first.Number)
+	if due := Deref(replacement.ResultDue); !due.Equal(march(6, 17)) {
+		t.Errorf("the replacement is due at %v", due)
+	}
+	if _, err := c.OpenCase(t.Context(), opening); !slices.Equal(namesakesOf(err), want[1:]) {
+		t.Errorf("the next opening gives %v, want a question about %s", err, second.Number)
+	}
+
+	// Ten working days after 2 March end on the 16th.
+	opening.At = march(17, 9)
+	Must(t, ErrOf(c.OpenCase(t.Context(), opening)))
+}
+
+// The counter loads its form without the documents.
+func TestAnIncompleteFormAsksAboutAVoidedCase(t *testing.T) {
+	c := CityRunning(t, Replaced(permitWithNumber, `"number?"`, "number"))
+	voided := filer{name: "Hà Văn Tư", number: "001090012345"}.file(c, Monday)
+	Must(t, voidFiled(c, voided.ID, ""))
+
+	form, err := c.OpeningOptions(t.Context(), filer{name: "Hà Văn Tư"}.opening())
+	Must(t, err)
+	if refusal := Deref(form.Options[0].Refusal); !slices.Equal(refusal.Names, []string{voided.Number}) {
+		t.Errorf("the form has the refusal %+v", refusal)
 	}
 }
 
-func isOverdueFinding(f view.Finding) bool { return f.Indicator == "overdue" }
-
-// By its own receipt on Tuesday 3 March, the second case is due on Monday the 9th.
-func TestANamesakesWayOutHidesNoDelayOfTheCaseItself(t *testing.T) {
+func TestARetryIsNotAskedAboutTheCaseThatItOpened(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
-	tu := filer{name: "Hà Văn Tư"}
-	Must(t, voidFiled(c, tu.file(c, Monday).ID, ""))
-	neglected, fresh := tu.file(c, march(3, 9)), tu.file(c, march(3, 10))
-	Must(t, c.Advance(t.Context(), march(12, 9)))
-	Must(t, voidFiled(c, neglected.ID, fresh.Number))
+	opening := filer{name: "Hà Văn Tư"}.opening()
+	opening.ID = "first"
+	voided := mustOpen(c, opening)
+	Must(t, voidFiled(c, voided, ""))
 
-	if found := c.CaseOf("ward", neglected.ID).Findings; !slices.ContainsFunc(found, isOverdueFinding) {
-		t.Errorf("the duplicate has only the findings %+v", found)
+	if again := mustOpen(c, opening); again != voided {
+		t.Errorf("the retry gives the case %s, want %s", again, voided)
+	}
+}
+
+func TestAnIdentityNumberLinksWhateverTheDeskAnswers(t *testing.T) {
+	for _, answer := range []string{"", engine.FollowsNone} {
+		c := CityRunning(t, permitWithNumber)
+		tu := filer{name: "Hà Văn Tư", number: "001090012345"}
+		own := tu.file(c, Monday).ID
+		namesake := filer{name: tu.name}.file(c, march(3, 9)).ID
+		Must(t, voidFiled(c, own, ""))
+		Must(t, voidFiled(c, namesake, ""))
+
+		if follows := Deref(tu.following(c, answer).Follows); follows != own {
+			t.Errorf("with the answer %q, the case follows %q, want %s", answer, follows, own)
+		}
 	}
 }
 
@@ -332,93 +405,157 @@ func TestALateCaseCountsAgainIfItsReplacementIsVoidedAsADuplicate(t *testing.T) 
 	c.CheckAudit()
 }
 
-// The second case is late by its own receipt too, so its finding includes the time of the voided one.
-func TestALateDuplicateAndTheCaseThatItReplacedHaveOneFinding(t *testing.T) {
-	c := CityRunning(t, permitWithNumber)
-	tu := filer{name: "Hà Văn Tư"}
-	late := tu.file(c, Monday).ID
-	Must(t, c.Advance(t.Context(), march(9, 8)))
-	Must(t, voidFiled(c, late, ""))
+// The voided case was due on Friday 6 March. A case of Monday the 9th is due on Friday the 13th.
+func TestANamesakeGetsNoneOfAVoidedCasesDelay(t *testing.T) {
+	for what, x := range map[string]struct{ isMisanswered, isReplaced, haveNumbers bool }{
+		"no true replacement":                {},
+		"a true replacement":                 {isReplaced: true},
+		"a wrong answer":                     {isMisanswered: true},
+		"a wrong answer and a replacement":   {isMisanswered: true, isReplaced: true},
+		"both give their numbers afterwards": {isMisanswered: true, isReplaced: true, haveNumbers: true},
+	} {
+		t.Run(what, func(t *testing.T) {
+			c := CityRunning(t, permitWithNumber)
+			tu := filer{name: "Hà Văn Tư"}
+			late := tu.file(c, Monday)
+			Must(t, c.Advance(t.Context(), march(9, 9)))
+			Must(t, voidFiled(c, late.ID, ""))
 
-	neglected, fresh := tu.file(c, march(9, 9)), tu.file(c, march(9, 10))
-	Must(t, c.Advance(t.Context(), march(18, 9)))
-	Must(t, voidFiled(c, neglected.ID, fresh.Number))
-	Must(t, c.RunOnce(t.Context()))
+			stranger := tu
+			if x.haveNumbers {
+				tu.number = "001090012345"
+				stranger.number = "001090054321"
+			}
+			if x.isMisanswered {
+				late = stranger.following(c, late.Number)
+				Must(t, voidFiled(c, late.ID, ""))
+			}
 
-	for id, want := range map[string]bool{late: false, neglected.ID: true} {
-		if found := c.CaseOf("ward", id).Findings; slices.ContainsFunc(found, isOverdueFinding) != want {
-			t.Errorf("the case %s has the findings %+v", id, found)
+			namesake := stranger.following(c, engine.FollowsNone)
+			if due := Deref(namesake.ResultDue); !due.Equal(march(13, 17)) {
+				t.Errorf("the namesake's case is due at %v", due)
+			}
+			c.MustDo(namesake.ID, "sign", "an", march(10, 9))
+
+			if _, err := c.OpenCase(t.Context(), tu.opening()); !slices.Equal(namesakesOf(err), []string{late.Number}) {
+				t.Fatalf("the true applicant's opening gives %v, want a question about %s", err, late.Number)
+			}
+			if x.isReplaced {
+				late = tu.following(c, late.Number)
+				c.MustDo(late.ID, "sign", "an", march(10, 10))
+			}
+			Must(t, c.RunOnce(t.Context()))
+			checkOnlyLateCase(c, late.ID)
+		})
+	}
+}
+
+func isOverdueFinding(f view.Finding) bool { return f.Indicator == "overdue" }
+
+// checkOnlyLateCase checks that the lists, the findings and the audit all know of just one late application.
+func checkOnlyLateCase(c *City, late string) {
+	c.T.Helper()
+	missed := c.CaseIDs(view.Query{Report: view.ReportFilter{MissedIn: "2026"}})
+	if !slices.Equal(missed, []string{late}) {
+		c.T.Errorf("%v count as late, want only %s", missed, late)
+	}
+
+	for _, id := range c.CaseIDs(view.Query{Ended: true}) {
+		if found := c.CaseOf("ward", id).Findings; slices.ContainsFunc(found, isOverdueFinding) != (id == late) {
+			c.T.Errorf("the case %s has the findings %+v", id, found)
 		}
+	}
+
+	if count := auditedPromises(c, "late"); count != 1 {
+		c.T.Errorf("the audit counts %d late first promises, want 1", count)
 	}
 	c.CheckAudit()
 }
 
-func TestANamesakeCanBeFreedOfAVoidedCasesDueDate(t *testing.T) {
-	byName, byNumber := filer{name: "Hà Văn Tư"}, filer{name: "Hà Văn Tư", number: "001090012345"}
-	for what, x := range map[string]struct {
-		who        filer
-		again      time.Time
-		isReplaced bool
-		isAllowed  bool
-	}{
-		"a namesake":          {byName, march(9, 10), true, true},
-		"no true replacement": {byName, march(9, 10), false, true},
-		"a day later":         {byName, march(10, 10), true, false},
-		"the same person":     {byNumber, march(9, 10), true, false},
-	} {
-		t.Run(what, func(t *testing.T) {
-			c := CityRunning(t, permitWithNumber)
-			late := x.who.file(c, Monday).ID // due on Friday 6 March
-			Must(t, c.Advance(t.Context(), march(9, 8)))
-			Must(t, voidFiled(c, late, ""))
+// auditedPromises returns how many first promises have a status in an audit.
+func auditedPromises(c *City, status casefile.FirstPromiseStatus) (count int64) {
+	c.T.Helper()
+	verdict, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
+	Must(c.T, err)
+	for _, figures := range verdict.Figures {
+		count += figures.FirstPromises[status]
+	}
+	return count
+}
 
-			mistaken, fresh := x.who.file(c, march(9, 9)), x.who.file(c, x.again)
-			if x.isReplaced {
-				replacement := x.who.opening()
-				replacement.Follows = late
-				Must(t, ErrOf(c.OpenCase(t.Context(), replacement)))
-			}
-			Must(t, c.RunOnce(t.Context()))
-			if len(c.CaseOf("ward", mistaken.ID).Findings) == 0 {
-				t.Error("the case that has taken over the delay has no finding")
-			}
+// The first case is voided an hour before it is due.
+func TestAnInventedNamesakeRestsOnTheOfficesWord(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{name: "Hà Văn Tư"}
+	first := tu.file(c, Monday).ID
+	Must(t, c.Advance(t.Context(), march(6, 16)))
+	Must(t, voidFiled(c, first, ""))
+	c.MustDo(tu.following(c, engine.FollowsNone).ID, "sign", "an", march(11, 9))
 
-			if err := voidFiled(c, mistaken.ID, fresh.Number); (err == nil) != x.isAllowed {
-				t.Fatalf("the void gives %v", err)
-			}
-			if !x.isAllowed {
-				return
-			}
+	if count := auditedPromises(c, "unconfirmed"); count != 1 {
+		t.Errorf("the audit counts %d unconfirmed first promises, want 1", count)
+	}
+}
 
-			c.CheckAudit() // also before the summaries have caught up
-			Must(t, c.RunOnce(t.Context()))
-			if found := c.CaseOf("ward", mistaken.ID).Findings; len(found) > 0 {
-				t.Errorf("the namesake's first case still has the findings %+v", found)
-			}
-			if found := c.CaseOf("ward", late).Findings; slices.ContainsFunc(found, isOverdueFinding) == x.isReplaced {
-				t.Errorf("the voided case has the findings %+v", found)
-			}
+func TestAnIDThatRepeatsTheNameIsOnlyAName(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{id: "Hà Văn Tư", name: "Hà Văn Tư"}
+	Must(t, voidFiled(c, tu.file(c, Monday).ID, ""))
 
-			if due := Deref(fresh.ResultDue); !due.Equal(march(13, 17)) {
-				t.Errorf("the namesake's new case is due at %v", due)
-			}
-			weeks := view.WeeksUntil(fresh.Zone.DateOf(x.again), 4)
-			missed, err := c.Cases(t.Context(), view.Query{Report: view.ReportFilter{MissedIn: weeks}})
-			Must(t, err)
-			if len(missed.Cases) != 1 || missed.Cases[0].ID == mistaken.ID {
-				t.Errorf("%d cases count as late, want only the voided one or its true replacement", len(missed.Cases))
-			}
+	if _, err := c.OpenCase(t.Context(), tu.opening()); len(namesakesOf(err)) != 1 {
+		t.Errorf("the opening gives %v, want a question about the voided case", err)
+	}
+}
 
-			verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
-			Must(t, err)
-			var lateByAudit int64
-			for _, figures := range verdict.Figures {
-				lateByAudit += figures.FirstPromises["late"]
-			}
-			if lateByAudit != 1 {
-				t.Errorf("the audit counts %d late first promises, want 1", lateByAudit)
-			}
-			c.CheckAudit()
-		})
+// Both cases are due on Friday 6 March.
+func TestALateDuplicateKeepsItsFindingButIsNotCounted(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{name: "Hà Văn Tư"}
+	original := tu.file(c, Monday)
+	duplicate := tu.file(c, march(2, 11))
+	c.MustDo(original.ID, "sign", "an", march(12, 10))
+	Must(t, voidFiled(c, duplicate.ID, original.Number))
+
+	if found := c.CaseOf("ward", duplicate.ID).Findings; !slices.ContainsFunc(found, isOverdueFinding) {
+		t.Errorf("the duplicate has only the findings %+v", found)
+	}
+	if count := auditedPromises(c, "late"); count != 1 {
+		t.Errorf("the audit counts %d late first promises, want 1", count)
+	}
+}
+
+func TestAReceiptThatANamesakeWasGivenShowsNeitherPerson(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{name: "Hà Văn Tư"}
+	first := tu.file(c, Monday)
+	Must(t, voidFiled(c, first.ID, ""))
+
+	mistaken := tu.following(c, first.Number)
+	printed, err := c.ReceiptCode(t.Context(), mistaken.ID)
+	Must(t, err)
+	Must(t, voidFiled(c, mistaken.ID, ""))
+	tu.following(c, mistaken.Number)
+
+	receipt, err := applicant.WithReceipt(t.Context(), c.Engine, first.Number, printed.Code)
+	Must(t, err)
+	shown, err := receipt.Case(t.Context(), first.Number)
+	Must(t, err)
+	if shown.Status != applicant.Ended || len(shown.Papers) > 0 {
+		t.Errorf("the receipt shows a case that is %s, with the papers %+v", shown.Status, shown.Papers)
+	}
+}
+
+func TestAnIdentityNumberKeepsTheReceiptThroughTwoVoids(t *testing.T) {
+	c := CityRunning(t, permitWithNumber)
+	tu := filer{name: "Hà Văn Tư", number: "001090012345"}
+	first := tu.file(c, Monday)
+
+	current := first
+	for range 2 {
+		Must(t, voidFiled(c, current.ID, ""))
+		current = tu.following(c, current.Number)
+	}
+	if got := current.Application.Number; got != first.Number {
+		t.Errorf("the last case has the receipt of %s, want that of %s", got, first.Number)
 	}
 }

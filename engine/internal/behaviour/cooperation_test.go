@@ -122,7 +122,11 @@ func TestAReplacementRemembersTheDelayOfTheOtherDesk(t *testing.T) {
 	Must(t, ErrOf(d.AsOfficer("ward", "binh").Do(t.Context(), id, engine.Command{Event: engine.Void, Input: reason})))
 	Must(t, d.send("ward", "chi", id, engine.Confirm))
 	Must(t, d.Advance(t.Context(), march(6, 16)))
-	replacement := d.receive("near", "Minh").Case
+	again := licenceFor("Minh")
+	again.Follows = id
+	opened, err := d.AsOfficer("near", "an").InDistrict("ward").OpenCase(t.Context(), again)
+	Must(t, err)
+	replacement := opened.Case
 	Must(t, d.Advance(t.Context(), march(9, 8)))
 
 	if c := d.CaseOf("ward", replacement); !c.ResultOverdue || len(c.Findings) > 0 {

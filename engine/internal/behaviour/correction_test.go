@@ -53,22 +53,29 @@ func TestADuplicateHasTheSameApplicant(t *testing.T) {
 	expect(c, "final", again, engine.Command{Event: engine.Confirm, Actor: "chi", At: at})
 }
 
-func TestTheNextCaseOfTheSameNameKeepsTheReceiptOfAVoidedOne(t *testing.T) {
+func TestAReplacementWaitsUntilTheVoidIsConfirmed(t *testing.T) {
 	c := licenceCity(t)
-	voided := licenceOf(c, "Mai Thị Hòa", Monday)
-	due := c.Row("ward", voided).DeclaredTimer("legal").Due
-	expect(c, "", voided, because(engine.Void, "binh", march(5, 9)))
-	c.MustDo(voided, engine.Confirm, "chi", march(5, 9))
-	for _, next := range []struct {
-		name    string
-		follows bool
-	}{{"Mai Thị Hòa An", false}, {"MAI THỊ HOÀ", true}, {"Mai Thị Hòa", false}} {
-		got := c.Row("ward", licenceOf(c, next.name, march(5, 10)))
-		if (got.Follows == voided) != next.follows || got.DeclaredTimer("legal").Due.Equal(due) != next.follows {
-			t.Errorf("%s follows %q and is due %v", next.name, got.Follows, got.DeclaredTimer("legal").Due)
-		}
+	mistake := licenceOf(c, "Mai Thị Hòa", Monday)
+	expect(c, "", mistake, because(engine.Void, "binh", march(5, 9)))
+
+	opening := openLicence(3, march(5, 9))
+	opening.Input["name"] = "Mai Thị Hòa"
+	if _, err := c.OpenCase(t.Context(), opening); len(namesakesOf(err)) != 1 {
+		t.Fatalf("the opening gives %v, want a question about the first case", err)
 	}
-	c.CheckAudit()
+
+	opening.Follows = engine.FollowsNone // a namesake need not wait
+	mustOpen(c, opening)
+
+	opening.Follows = mistake
+	if _, err := c.OpenCase(t.Context(), opening); !errors.Is(err, engine.ErrInvalid) {
+		t.Fatalf("before the confirmation, the opening gives %v", err)
+	}
+
+	c.MustDo(mistake, engine.Confirm, "chi", march(5, 9))
+	if from := c.Row("ward", mustOpen(c, opening)).CountsFrom(); !from.Equal(Monday) {
+		t.Errorf("the replacement counts from %v", from)
+	}
 }
 
 func TestACorrectionReachesAnOpenChild(t *testing.T) {

@@ -260,7 +260,10 @@ func TestTheRelativesOfADamagedCaseStayUsable(t *testing.T) {
 			ids["parent"], ids["child"] = c.Consult(Monday.Add(time.Hour))
 			ids["voided"] = c.OpenNow()
 			Must(t, ErrOf(c.Do(ctx, ids["voided"], engine.Command{Event: engine.Void, Actor: "an", Input: anyReason})))
-			ids["follower"] = c.OpenNow()
+			again := PermitOpening("")
+			again.At = time.Time{}
+			again.Follows = ids["voided"]
+			ids["follower"] = mustOpen(c.City, again)
 			if follows := c.Row("ward", ids["follower"]).Follows; follows != ids["voided"] {
 				t.Fatalf("the follower follows %q", follows)
 			}

@@ -94,6 +94,7 @@ func TestTheTimeOfReceiptChoosesTheVersion(t *testing.T) {
 
 	mustVoid(c, voided, march(9, 10))
 	again := openLicence(3, march(9, 11))
+	again.Follows = voided
 	form, err := c.OpeningOptions(t.Context(), again)
 	if Must(t, err); form.Version != 1 {
 		t.Errorf("the replacement gets the form of version %d", form.Version)

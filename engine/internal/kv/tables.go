@@ -29,8 +29,8 @@ var (
 	// Child holds the requests for child cases whose procedure the district does not run yet, under
 	// the id of the child.
 	Child = declare(store.DeferredChildKind, ToAudit, Nobody)
-	// Voided holds the time at which a case was recently voided, under the id of the case. It saves an
-	// opening from reading every case of a common name.
+	// Voided holds the time at which a case was recently voided, or its void was requested, under the id of the case.
+	// It saves an opening from reading every case of a common name.
 	Voided = declare("voided", ToBackup, Nobody)
 	// Successor holds the key of the case that continues a case in another district, under the id of the earlier one.
 	Successor = declare("successor", ToBackup, Nobody)

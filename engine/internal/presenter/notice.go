@@ -70,20 +70,17 @@ func (c *Case) openingNotice() *string {
 }
 
 // withReceiptNotice adds to the notice of a replacement's opening, which may be nil, which receipt leads to the case.
-// If nobody has named the voided case, it also says how to undo the link, which is impossible after the result.
 func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Predecessor.Outcome != procedure.Cancelled {
 		return notice
 	}
+	if c.File.Predecessor.Receipt.IsZero() {
+		notice = extendNotice(notice, c.say("This case does not take over the time limits of the earlier one"))
+	}
 	if c.File.Origin.Case != "" {
 		return extendNotice(notice, c.say("The applicant keeps the first receipt, whose number and code still work"))
 	}
-
-	notice = extendNotice(notice, c.say("The applicant needs the new receipt: the earlier one does not lead to this case"))
-	if !c.File.IsInferredReplacement() {
-		return notice
-	}
-	return extendNotice(notice, c.say("If only the name has matched, and this is another person: enter this application again, and void this case as its duplicate. The true replacement must then name the voided case as the one that it follows"))
+	return extendNotice(notice, c.say("The applicant needs the new receipt: the earlier one does not lead to this case"))
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.

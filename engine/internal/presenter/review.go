@@ -81,7 +81,7 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 
 	found := finding.Find(c.Register, past)
 	// A voided case's replacement takes over its time, so some findings, such as that of lateness, are dropped here.
-	if c.Replacement.Stands() {
+	if c.Replacement != finding.NotReplaced {
 		found = finding.Replaced(found)
 	}
 

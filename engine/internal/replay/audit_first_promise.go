@@ -50,9 +50,10 @@ func (ca *caseAudit) noteFirstPromise() {
 // replaces. The two share one promise. A late void keeps it, or a replacement with a longer limit would hide the
 // lateness.
 func (ca *caseAudit) isCountedAcrossVoid() bool {
-	// In these two, the promise was another person's or is kept on paper. uncountingActs lists the case if it was late.
-	cal := ca.history.Calendar
-	if ca.c.HadNamesakesTimers(cal) || (ca.c.WentBackToPaper(cal) && !ca.replacement.Stands()) {
+	// In these two, the lateness belongs to the original or to the paper file, and uncountingActs lists the void.
+	isReplaced := ca.replacement != finding.NotReplaced
+	isLateDuplicate := ca.c.IsDuplicate() && ca.c.HasMissedLimit() && !ca.c.IsVoidedReplacement()
+	if isLateDuplicate || (!isReplaced && ca.c.WentBackToPaper(ca.history.Calendar)) {
 		return true
 	}
 
@@ -60,7 +61,7 @@ func (ca *caseAudit) isCountedAcrossVoid() bool {
 	if isReplacement && ca.earlier.HasMissedLimit() {
 		return true
 	}
-	return ca.replacement.Stands() && !ca.c.HasMissedLimit()
+	return isReplaced && !ca.c.HasMissedLimit()
 }
 
 // notePassing keeps the buck-passing of the case for countPassing.

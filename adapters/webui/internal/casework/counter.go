@@ -105,7 +105,12 @@ func renderCounterRefusal(req *ui.Request, status int, notice *ui.Banner, ref st
 // newCounterPage returns the counter with an empty main card.
 func newCounterPage(req *ui.Request, notice *ui.Banner) (*counterPage, error) {
 	page := &counterPage{Layout: req.NewLayout(req.Say("One-stop counter"), "/reception"), Notice: notice}
-	page.Follows = req.R.FormValue(forms.FollowsParam)
+	if follows := req.R.FormValue(forms.FollowsParam); follows == engine.FollowsNone {
+		page.FollowsNone = true
+	} else {
+		page.Follows = follows
+	}
+
 	if err := addDistricts(req, &page.openingPart); err != nil {
 		return nil, err
 	}

@@ -33,6 +33,8 @@ type openingPart struct {
 
 	// Follows is the number of the voided case that the new one replaces, or "".
 	Follows string
+	// FollowsNone keeps the user's answer that a voided case under the same name was another application.
+	FollowsNone bool
 
 	Form *forms.MoveForm
 	// These are the fields of Form in the order of the page: what is typed, what is chosen, what is handed in, and the
@@ -90,7 +92,9 @@ func inCompetentDistrict(req *ui.Request) *ui.Request {
 func addDistricts(req *ui.Request, p *openingPart) error {
 	// Desks receive for each other only within a province. The choice is for desk officers, so a user who may
 	// open no case in their own district does not get it. A replacement stays in the district of the voided case.
-	if req.Home.Province != "" && req.CanReceive() && p.Follows == "" {
+	chosen := req.R.FormValue("district")
+	replacesOwnCase := p.Follows != "" && !req.IsElsewhere(chosen)
+	if req.Home.Province != "" && req.CanReceive() && !replacesOwnCase {
 		own, err := req.Client.InDistrict(req.Home.District).Districts(req.Ctx())
 		if err != nil {
 			return err
@@ -98,7 +102,6 @@ func addDistricts(req *ui.Request, p *openingPart) error {
 		p.Districts = own.Districts[0].ReceivesFor
 	}
 
-	chosen := req.R.FormValue("district")
 	if i := slices.IndexFunc(p.Districts, func(d view.Choice) bool { return d.Value == chosen }); i >= 0 {
 		p.Elsewhere = p.Districts[i]
 	} else if req.IsElsewhere(chosen) { // the request names a district that the page does not offer
@@ -212,6 +215,14 @@ func addOpening(req *ui.Request, page *counterPage, form *forms.MoveForm) (err e
 	// no district to choose.
 	if !doc.Machine.IsReceivedAnywhere() {
 		page.Districts = nil
+	}
+	if len(form.Namesakes) > 0 { // any earlier answer was refused, and must not override the next
+		page.Follows = ""
+	}
+	// A voided case can be replaced only in its own district.
+	if page.Follows != "" || len(form.Namesakes) > 0 {
+		isOther := func(district view.Choice) bool { return district.Value != page.Elsewhere.Value }
+		page.Districts = slices.DeleteFunc(page.Districts, isOther)
 	}
 
 	// ResultDue is nil if there is no due date, if that depends on a missing answer, or if the receipt is earlier.

@@ -57,6 +57,8 @@ type MoveForm struct {
 	Preview    *view.Preview // what declining a correction would do
 	// MayRepeat is set if an opening seems to repeat an open case, so the user must say that it does not.
 	MayRepeat bool
+	// Namesakes are the numbers of voided cases, of which the user must say whether an opening replaces one.
+	Namesakes []string
 	// IsIncomplete is set if a supplement was sent without an awaited document, so the user may say that they mean it.
 	IsIncomplete bool
 	ResultDue    *time.Time // of an opening; see [view.Options]
@@ -228,10 +230,14 @@ func AddFields(req *ui.Request, form *MoveForm, option *view.Option, given url.V
 	if option.Event == engine.Decline {
 		form.Preview = option.Preview
 	}
-	// That another case's result has the same number does not make the move impossible, because a reason overcomes that
-	// refusal. So the form only advises on the reason, and the refusal is left to the banner that follows a POST.
-	isNumberTaken := ui.Deref(option.Refusal).Code == casefile.CodeNumberTaken
-	if option.Refusal != nil && !isNumberTaken {
+
+	// Two refusals do not make the move impossible, because the user can answer them in the form. Their text is left to
+	// the banner that follows a POST.
+	code := ui.Deref(option.Refusal).Code
+	isNumberTaken := code == casefile.CodeNumberTaken
+	if code == casefile.CodeSameName {
+		form.Namesakes = option.Refusal.Names
+	} else if option.Refusal != nil && !isNumberTaken {
 		form.Refusal = ui.Sentence(option.Refusal.Reason)
 	}
 

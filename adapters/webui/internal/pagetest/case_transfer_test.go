@@ -118,3 +118,28 @@ func TestAVoidedCaseOffersItsReplacement(t *testing.T) {
 	}
 	act.expectNone(act.get("an", "/cases/"+number), link)
 }
+
+func TestTheCounterAsksAboutAVoidedCaseOfTheSameName(t *testing.T) {
+	act := newFixture(t)
+	number := act.fileCase("Vũ Văn Ba")
+	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{"reason": "Nhập nhầm"}}
+	_, err := act.in("xa-a").Do(t.Context(), number, void)
+	act.check(err)
+
+	yes := `type="radio" name="follows" value="` + number + `"`
+	const no = `type="radio" name="follows" value="none"`
+	form := url.Values{"procedure": {"permit"}, "value.owner": {"Vũ Văn Ba"}}
+	act.expect(act.post("an", "/reception", form), http.StatusConflict, "Vũ Văn Ba", yes, no)
+
+	form.Set("follows", "none")
+	act.expect(act.post("an", "/reception", form), http.StatusSeeOther)
+	namesake, err := act.Operator().Case(t.Context(), "xa-a-261116-0002")
+	act.check(err)
+	if namesake.Follows != nil {
+		t.Error("the namesake's case follows the voided one")
+	}
+
+	// The warning of a duplicate must keep the answer, or the two questions would take turns for ever.
+	const kept = `type="checkbox" name="follows" value="none" checked`
+	act.expect(act.post("an", "/reception", form), http.StatusConflict, `name="despite"`, kept)
+}

@@ -48,7 +48,7 @@ type longCaseQuestions struct {
 
 func findQuestions(c *presenter.Case) *longCaseQuestions {
 	found, nextChange := finding.FindWithNext(c.Register, c.History)
-	if c.Replacement.Stands() {
+	if c.Replacement != finding.NotReplaced {
 		found = finding.Replaced(found)
 	}
 

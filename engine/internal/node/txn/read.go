@@ -368,7 +368,7 @@ func (cs *Cases) ReplacementOf(
 			if err != nil {
 				return finding.NotReplaced, err
 			}
-			replacement = max(replacement, finding.ReplacementBy(follower.Case, state.LatestCalendar()))
+			replacement = max(replacement, finding.ReplacementBy(follower.Case))
 		}
 	}
 	return replacement, damage
