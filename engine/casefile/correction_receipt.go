@@ -179,11 +179,12 @@ var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // isBacklog reports whether the draft dates the receipt before the district first adopted the procedure, for a case
 // that was opened soon after that adoption. Nobody could have entered such a case sooner. A stated receipt that is
-// dated further back does not qualify. Since rules edition 6, postponing a receipt, as to the day on which the
-// applicant supplied documents, neither makes a backlog nor ends one.
+// dated further back does not become a backlog. Since rules edition 6, no correction ends a backlog, and postponing a
+// receipt, as to the day on which the applicant supplied documents, makes none.
 func (d *env) isBacklog(e *Entry) bool {
 	stated := e.Correction.Stated
-	if stated.After(d.c.Arrived) && !d.isBeforeEdition6() {
+	keepsItsKind := d.c.fold.isBacklog || stated.After(d.c.Arrived)
+	if keepsItsKind && !d.isBeforeEdition6() {
 		return d.c.fold.isBacklog
 	}
 
@@ -585,6 +586,10 @@ func textOtherVersionThen(version int, why i18n.Text) i18n.Text {
 
 func textNotEarlier(arrived string) i18n.Text {
 	return i18n.T("the case counts as received at %s; state an earlier time", arrived)
+}
+
+func textSameSupply(opened string) i18n.Text {
+	return i18n.T("the supplement already counts as received then; for the application, state a time up to %s", opened)
 }
 
 func textBeforeCalendar(first string) i18n.Text {

@@ -63,7 +63,7 @@ func (d *decider) correctSupply(e *Entry) error {
 	}
 	supplied := d.c.fold.supplies[i]
 	if stated.Equal(supplied.came) {
-		return d.refuse(CodeNeeds, textSameReceipt, StatedName)
+		return d.refuse(CodeNeeds, textSameSupply(d.minute(d.c.Opened)), StatedName)
 	}
 
 	e.Correction.Supply = supplied.seq

@@ -23,6 +23,23 @@ func TestTheTimeBeforeACaseWasEnteredIsBacklogOrTheDesks(t *testing.T) {
 			late 5: backlog 80 (100%)`)
 	})
 
+	t.Run("corrected to a still earlier day", func(t *testing.T) {
+		w := newWard(t, licence, wardFile)
+		w.play(`
+			2 em open
+			2 em correction.received_earlier stated=-70 reason
+			5 em pass unit=land
+			6 em correction.received_earlier stated=-78 reason
+			7 head correction.confirm
+			15`)
+		w.want(`
+			backlog 8/0: backlog 8
+			backlog 72/0: backlog 72
+			check 3/8
+			examine 10/32
+			late 5: backlog 80 (100%)`)
+	})
+
 	t.Run("received after it", func(t *testing.T) {
 		w := newWard(t, licence, wardFile)
 		w.play(`
