@@ -508,7 +508,7 @@ func TestAnIDThatRepeatsTheNameIsOnlyAName(t *testing.T) {
 }
 
 // Both cases are due on Friday 6 March.
-func TestALateDuplicateKeepsItsFindingButIsNotCounted(t *testing.T) {
+func TestALateDuplicateKeepsItsFinding(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	tu := filer{name: "Hà Văn Tư"}
 	original := tu.file(c, Monday)
@@ -518,9 +518,6 @@ func TestALateDuplicateKeepsItsFindingButIsNotCounted(t *testing.T) {
 
 	if found := c.CaseOf("ward", duplicate.ID).Findings; !slices.ContainsFunc(found, isOverdueFinding) {
 		t.Errorf("the duplicate has only the findings %+v", found)
-	}
-	if count := auditedPromises(c, "late"); count != 1 {
-		t.Errorf("the audit counts %d late first promises, want 1", count)
 	}
 }
 

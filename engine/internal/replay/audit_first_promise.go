@@ -50,10 +50,9 @@ func (ca *caseAudit) noteFirstPromise() {
 // replaces. The two share one promise. A late void keeps it, or a replacement with a longer limit would hide the
 // lateness.
 func (ca *caseAudit) isCountedAcrossVoid() bool {
-	// In these two, the lateness belongs to the original or to the paper file, and uncountingActs lists the void.
+	// The promise of such a case is kept on paper, and uncountingActs lists its void.
 	isReplaced := ca.replacement != finding.NotReplaced
-	isLateDuplicate := ca.c.IsDuplicate() && ca.c.HasMissedLimit() && !ca.c.IsVoidedReplacement()
-	if isLateDuplicate || (!isReplaced && ca.c.WentBackToPaper(ca.history.Calendar)) {
+	if !isReplaced && ca.c.WentBackToPaper(ca.history.Calendar) {
 		return true
 	}
 
