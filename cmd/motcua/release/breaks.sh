@@ -2,7 +2,7 @@
 # Compares the packages that version 1 will keep with the previous release, and fails if the changelog omits a break.
 set -euo pipefail
 
-previous=0.6.0 commit=7235f570eca1c29a4fe8665013b2f8b92bf0442f
+previous=0.6.0 commit=93bb654e89661e9ac8da6ed2ffa4fc993d10ddc4
 
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../../.."
