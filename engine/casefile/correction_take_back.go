@@ -54,16 +54,20 @@ func (c *Case) recordLastMove(e *Entry) {
 	c.fold.lastMove = lastMove{}
 	before = before.snapshot(nil)
 
+	// Taking back is for a person's mistake. A program's answer to a task is treated like a move of the engine.
+	isPersonsMove := e.isMove() && isPerson(e.Actor) && e.Actor != Program
+	mayBeTakenBack := isPersonsMove && !e.isBinding()
+	if mayBeTakenBack {
+		before = before.snapshot(c)
+	}
+
 	// A Moved entry leaves the visit, to which the case may have to return if a child that ended in it is reopened.
 	if e.Kind == Moved {
 		c.rememberWait()
 	}
 
-	// Taking back is for a person's mistake. A program's answer to a task is treated like a move of the engine.
-	isPersonsMove := e.isMove() && isPerson(e.Actor) && e.Actor != Program
-	mayBeTakenBack := isPersonsMove && !e.isBinding()
 	mayBeReopened := (e.Kind == Moved && e.Outcome != "") || e.Kind == Transferred
-	if mayBeTakenBack || mayBeReopened {
+	if mayBeReopened {
 		before = before.snapshot(c)
 	}
 
