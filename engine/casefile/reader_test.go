@@ -101,7 +101,7 @@ func TestNoOtherEditionIsDecided(t *testing.T) {
 	w := newComplaint(t)
 	for edition := range RulesEdition + 2 {
 		err := DecideUnder(edition, w.m, correction{w.cal, w.cal}, w.org, w.c, w.cmd("duc file"), at("2026-03-02 10:00"), &w.buf)
-		if (err == nil) != (4 <= edition && edition <= 6) {
+		if (err == nil) != (4 <= edition && edition <= 7) {
 			t.Errorf("edition %d: %v", edition, err)
 		}
 	}
