@@ -161,6 +161,9 @@ func act(ctx context.Context, e *engine.Engine) (engine.Result, error) {
 	}
 	o := PermitOpening(id)
 	o.At = time.Time{}
+	// Some cases are voided at random. Each applicant is different, so that no opening resembles a voided case.
+	o.Applicant = "applicant " + id
+	o.Input["name"] = o.Applicant
 	district := []string{"ward", "ward", "police"}[rand.IntN(3)]
 	client := e.Operator().InDistrict(district)
 	list, err := client.Cases(ctx, view.Query{Open: true})
@@ -251,10 +254,15 @@ func newHarness(t *testing.T, kind string) *harness {
 	return h
 }
 
-// round runs the load for a while, kills it and checks the store.
+// loadDeadline is how long a round waits for the load to acknowledge its first command.
+const loadDeadline = time.Minute
+
+// round starts the load, kills it once life has passed since its first acknowledged command, and checks the store.
 func (h *harness) round(life time.Duration) {
 	h.t.Helper()
-	cmd := exec.Command(os.Args[0])
+	ctx, cancel := context.WithTimeout(h.t.Context(), loadDeadline)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, os.Args[0])
 	cmd.Env = append(os.Environ(), crashStore+"="+h.kind, crashDB+"="+h.db, crashStart+"="+strconv.FormatInt(h.start.UnixNano(), 10))
 	cmd.Stderr = os.Stderr
 	out, err := cmd.StdoutPipe()
@@ -277,7 +285,11 @@ func (h *harness) round(life time.Duration) {
 		}
 		h.acked[uuid.MustParse(id)] = fmt.Sprint(district, " ", caseID, " ", seq)
 	}
-	if err := cmd.Wait(); err == nil || n == 0 {
+	err = cmd.Wait()
+	if n == 0 && ctx.Err() != nil {
+		h.t.Fatalf("waited %v for the load to acknowledge its first command", loadDeadline)
+	}
+	if err == nil || n == 0 {
 		h.t.Fatalf("the load ended by itself: %v, %d acknowledged", err, n)
 	}
 	h.check()
