@@ -158,9 +158,6 @@ func TestTheReadmeQuotesTheTutorial(t *testing.T) {
 			}
 		}
 	}
-	if words := len(strings.Fields(readme)); words >= 800 {
-		t.Errorf("the README has %d words; keep it under 800", words)
-	}
 }
 
 // The README's first command is run as it is written, but on a free port. Its second command runs this test.

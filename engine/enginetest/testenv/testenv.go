@@ -1,8 +1,8 @@
 // Package testenv tells motcua's own tests which run they are part of, and finds what they need on the machine. It is
 // public only because the tests of every top-level folder use it.
 //
-// The everyday run is "go test ./...", and needs only Go. The build tag "full", which test.sh sets, adds the tests that
-// need a server, a browser, another program or much time.
+// The everyday run is "go test ./...", and needs only Go. The build tag "full", which "./test.sh all" sets, adds the
+// tests that need a server, a browser, another program or much time.
 //
 // The API of this package may change in any release.
 package testenv
@@ -22,7 +22,7 @@ import (
 func NeedFull(t testing.TB) {
 	t.Helper()
 	if !Full {
-		t.Skip("runs only with -tags full, as in ./test.sh")
+		t.Skip("runs only with -tags full, as in ./test.sh all")
 	}
 }
 
