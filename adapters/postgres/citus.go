@@ -240,7 +240,7 @@ func onHost(host string, settings []Setting, alarm bool) []Setting {
 	return settings
 }
 
-// workerBlockers returns the rows of health_v3 on the workers that answer.
+// workerBlockers returns the rows of health_v4 on the workers that answer.
 func (s *Store) workerBlockers(ctx context.Context) ([]vacuumBlocker, error) {
 	answers, err := askWorkers[[]vacuumBlocker](ctx, s, sqlWorkerHealth)
 	if err != nil {
@@ -251,7 +251,7 @@ func (s *Store) workerBlockers(ctx context.Context) ([]vacuumBlocker, error) {
 	for _, answer := range answers {
 		for _, blocker := range answer.value {
 			if blocker.What == "" {
-				continue // the row that health_v3 always returns
+				continue // the row that health_v4 always returns
 			}
 			blocker.What = answer.host + " " + blocker.What
 			blocker.Since.NotNull = !blocker.Since.IsZero() // decoding from JSON does not set it

@@ -11,7 +11,7 @@ import (
 // commitSQL is the commit function as the migrations make it.
 func commitSQL(t testing.TB) (text string) {
 	t.Helper()
-	if err := fresh(t, false).db.Get(&text, "select pg_get_functiondef('motcua.commit_v3'::regproc)"); err != nil {
+	if err := fresh(t, false).db.Get(&text, "select pg_get_functiondef('motcua.commit_v4'::regproc)"); err != nil {
 		t.Fatal(err)
 	}
 	return text

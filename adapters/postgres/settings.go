@@ -288,7 +288,7 @@ const (
 	alarmAfter = 5 * time.Minute
 )
 
-// vacuumBlocker is a row of health_v3: something that keeps dead rows from being removed.
+// vacuumBlocker is a row of health_v4: something that keeps dead rows from being removed.
 type vacuumBlocker struct {
 	What  string           `db:"o_what"`  // "" in one extra row, which is there even if nothing blocks
 	Since sqlstore.Instant `db:"o_since"` // NULL for a replication slot or a standby

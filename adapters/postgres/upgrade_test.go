@@ -19,30 +19,49 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// namesOf050 gives the functions the names by which release 0.5.0 calls them.
-var namesOf050 = strings.NewReplacer("summarise_v3(", "summarise_v2(", "erase_v3(", "erase_v2(", "_v3(", "_v1(")
-
-// connOf050 is a connection that sends namesOf050, and the dialer of such connections.
-type connOf050 struct{ net.Conn }
-
-func (c connOf050) Write(p []byte) (int, error) {
-	return c.Conn.Write([]byte(namesOf050.Replace(string(p))))
+// olderRelease imitates a release that knows only the first migrations.
+type olderRelease struct {
+	version    string
+	migrations int               // how many it knows
+	names      *strings.Replacer // gives the functions the names by which the release calls them
 }
 
-func (c connOf050) Dial(network, address string) (net.Conn, error) {
-	return c.DialTimeout(network, address, 0)
+var olderReleases = []olderRelease{
+	{"0.5.0", 2, strings.NewReplacer("summarise_v4(", "summarise_v2(", "erase_v4(", "erase_v2(", "_v4(", "_v1(")},
+	{"0.6.0", 3, strings.NewReplacer("_v4(", "_v3(")},
 }
 
-func (connOf050) DialTimeout(network, address string, timeout time.Duration) (net.Conn, error) {
+// forEachOlderRelease runs test as a subtest for each of olderReleases.
+func forEachOlderRelease(t *testing.T, test func(*testing.T, olderRelease)) {
+	for _, release := range olderReleases {
+		t.Run(release.version, func(t *testing.T) { test(t, release) })
+	}
+}
+
+// renamingConn is a connection that replaces names in the statements that it sends.
+type renamingConn struct {
+	net.Conn
+	names *strings.Replacer
+}
+
+func (c renamingConn) Write(p []byte) (int, error) {
+	return c.Conn.Write([]byte(c.names.Replace(string(p))))
+}
+
+func (r olderRelease) Dial(network, address string) (net.Conn, error) {
+	return r.DialTimeout(network, address, 0)
+}
+
+func (r olderRelease) DialTimeout(network, address string, timeout time.Duration) (net.Conn, error) {
 	conn, err := net.DialTimeout(network, address, timeout)
-	return connOf050{conn}, err
+	return renamingConn{conn, r.names}, err
 }
 
-// openAs050 creates the schema of release 0.5.0, and returns a store that sends the statements of that release.
-func openAs050(t *testing.T, owner string) *Store {
+// open creates the schema of the release, and returns a store that sends the statements of that release.
+func (r olderRelease) open(t *testing.T, owner string) *Store {
 	t.Helper()
 	released := fstest.MapFS{}
-	for _, name := range (sqlstore.Migrations{FS: migrations}).Files()[:2] {
+	for _, name := range (sqlstore.Migrations{FS: migrations}).Files()[:r.migrations] {
 		text, err := migrations.ReadFile(name)
 		must(t, err)
 		released[name] = &fstest.MapFile{Data: text}
@@ -53,7 +72,7 @@ func openAs050(t *testing.T, owner string) *Store {
 	config.SSLMode = pq.SSLModeDisable
 	connector, err := pq.NewConnectorConfig(config)
 	must(t, err)
-	connector.Dialer(connOf050{})
+	connector.Dialer(r)
 	db := sql.OpenDB(connector)
 	t.Cleanup(func() { _ = db.Close() })
 
@@ -64,12 +83,12 @@ func openAs050(t *testing.T, owner string) *Store {
 }
 
 func TestARunningOlderReleaseCannotWriteAfterAMigration(t *testing.T) {
-	checkUpgrade(t, pgtest.Start(t))
+	forEachOlderRelease(t, func(t *testing.T, release olderRelease) { checkUpgrade(t, release, pgtest.Start(t)) })
 }
 
-// checkUpgrade upgrades an empty database from 0.5.0 while that release writes, and returns the new release's store.
-func checkUpgrade(t *testing.T, owner string) (newer *Store) {
-	old := openAs050(t, owner)
+// checkUpgrade upgrades an empty database while an older release writes, and returns the new release's store.
+func checkUpgrade(t *testing.T, release olderRelease, owner string) (newer *Store) {
+	old := release.open(t, owner)
 	must(t, old.CheckVersion(ctx))
 	upgrade := func() store.Store {
 		newer = connectTo(t, owner, false)
@@ -85,8 +104,12 @@ func checkUpgrade(t *testing.T, owner string) (newer *Store) {
 
 // New names do not stop a call that has already entered its function.
 func TestACommitThatWaitsForTheMigrationFails(t *testing.T) {
+	forEachOlderRelease(t, checkWaitingCommitFails)
+}
+
+func checkWaitingCommitFails(t *testing.T, release olderRelease) {
 	owner := pgtest.Start(t)
-	old := openAs050(t, owner)
+	old := release.open(t, owner)
 	awaitWaiters := func(want int) {
 		const waiters = `select count(1) from pg_locks l join pg_database d on d.oid = l.database
 			where d.datname = current_database() and not granted`

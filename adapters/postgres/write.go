@@ -14,12 +14,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The results of the SQL functions other than commit_v3.
+// The results of the SQL functions other than commit_v4.
 const (
 	resultDone     = 1
 	resultConflict = 2
 	resultPast     = 3
-	resultUnknown  = 4 // unknown district; from append_v3, the district id belongs to another name
+	resultUnknown  = 4 // unknown district; from append_v4, the district id belongs to another name
 )
 
 // Append implements [store.Registers].
@@ -58,7 +58,7 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 	return appendError(answer, district, expect)
 }
 
-// appendError converts the result of append_v3, which is a JSON object. It returns nil if the records were appended.
+// appendError converts the result of append_v4, which is a JSON object. It returns nil if the records were appended.
 func appendError(answer []byte, district string, expect int64) error {
 	var result struct {
 		Kind int
@@ -227,7 +227,7 @@ func (s *Store) Summarise(ctx context.Context, district, reader string, from, to
 	return cursorError(result, district, reader, from)
 }
 
-// summaryTypes are the element types of the arrays that summarise_v3 takes, with a line for each paragraph of
+// summaryTypes are the element types of the arrays that summarise_v4 takes, with a line for each paragraph of
 // putSummary.
 var summaryTypes = [...]oid.Oid{
 	oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz,
