@@ -20,13 +20,16 @@ import (
 //
 // A case can have several SLA timers: one for its current step, and those that its procedure declares under "clocks:".
 // One of the latter gives the applicant's due date. That is the date on the receipt, as pauses and extensions have
-// moved it. [view.Case] and [view.Query] have two fields for a missed date:
+// moved it. [view.Case] reports a missed date in these fields:
 //
-//   - ResultOverdue says that the applicant's due date was missed. Texts for people call only such a case overdue.
-//   - AnyOverdue says that the case is open, and an office has missed the due date of any of its timers. If it alone
-//     is set, the texts say that the step is late.
+//   - Result.Overdue means that the applicant is still waiting after the due date. Texts for people call only such a
+//     case overdue. Query.ResultOverdue lists these cases.
+//   - Result.Missed means that the result is late or was late. It stays true after the case has ended.
+//   - Step.Overdue means that the current step is late.
+//   - AnyOverdue means that the case is open, and an office has missed the due date of any of its timers. Unless
+//     Result.Overdue is true as well, the texts say that the step is late.
 //
-// Neither depends on whether [Engine.Run] has fired the timer yet.
+// None of them depends on whether [Engine.Run] has fired the timer yet.
 func (c *Client) Deadlines(ctx context.Context, ref, timer string) (doc view.CaseDues, err error) {
 	return query.Deadlines(ctx, c.scope(), ref, timer)
 }

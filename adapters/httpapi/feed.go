@@ -82,7 +82,7 @@ func (c *call) admitFeed() error {
 	defer c.tails.mu.Unlock()
 	if c.tails.open[who] >= limit {
 		return &errs.Error{
-			Kind:    engine.ErrQuota,
+			Kind:    errs.ErrQuota,
 			Message: i18n.T("one person can have only %d feeds open", limit),
 			Hint:    i18n.T("close some pages or connections"),
 		}
@@ -136,7 +136,7 @@ func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 	for {
 		events, err := readEvents(ctx, reader, view.FeedID{Epoch: key.epoch, Position: t.end})
 		switch {
-		case errors.Is(err, engine.ErrGone):
+		case errors.Is(err, errs.ErrGone):
 			// The log was rolled back, and the tail's end is lost. Closing the channel ends the subscribers' streams.
 			close(t.lost)
 			return

@@ -14,9 +14,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -220,7 +220,7 @@ func TestAFollowerAcrossAnEpoch(t *testing.T) {
 	}
 	_, err = backup.BeginEpoch(t.Context(), w.Engine, "xa-a")
 	check(t, err)
-	if _, err := w.people.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := w.people.AuthenticateSession(t.Context(), session); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("a session outlives its epoch: %v", err)
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -69,7 +68,7 @@ func newOpenIDClient(config *OpenID, audience openIDAudience) (*openIDClient, er
 	hasAnyEndpoint := config.AuthURL != "" || config.TokenURL != "" || config.KeysURL != ""
 	if config.Issuer == "" || config.ClientID == "" || (hasAnyEndpoint && !hasAllEndpoints) {
 		return nil, &errs.Error{
-			Kind:    engine.ErrInvalid,
+			Kind:    errs.ErrInvalid,
 			Message: i18n.T("OpenID needs Issuer, ClientID, and all or none of AuthURL, TokenURL and KeysURL"),
 		}
 	}
@@ -114,7 +113,7 @@ func (c *openIDClient) discover(ctx context.Context, baseURL string) (*oidc.Prov
 
 func providerUnavailable(err error) error {
 	return &errs.Error{
-		Kind:    engine.ErrUnavailable,
+		Kind:    errs.ErrUnavailable,
 		Message: i18n.T("the identity provider is not responding"),
 		Hint:    i18n.T("try again"), Err: err,
 	}
@@ -230,7 +229,7 @@ func (c *openIDClient) verifyIDToken(
 
 func notVerified(err error) error {
 	return &errs.Error{
-		Kind:    engine.ErrUnauthenticated,
+		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("the login could not be verified"),
 		Hint:    i18n.T("sign in again"), Err: err,
 	}

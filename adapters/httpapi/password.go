@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/render"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/errs"
@@ -36,9 +35,9 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	}
 
 	page, err := s.passwordPage(r, who)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		err = &errs.Error{
-			Kind:    engine.ErrDenied,
+			Kind:    errs.ErrDenied,
 			Message: i18n.T("this login has no password; ask an administrator for a link to set one"),
 		}
 	}
@@ -89,9 +88,9 @@ func (s *server) factorSeed(r *http.Request) string {
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
 	// The error's own hint is to sign in again, which does not help a visitor who needs a link to set a password.
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		err = &errs.Error{
-			Kind:    engine.ErrUnauthenticated,
+			Kind:    errs.ErrUnauthenticated,
 			Message: i18n.T("this link has been used or has expired; ask an administrator for a new one"),
 		}
 	}
@@ -160,7 +159,7 @@ func (s *server) submitPasswordChange(w http.ResponseWriter, r *http.Request) {
 	who, signedIn := Caller(r.Context())
 	if !signedIn {
 		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &errs.Error{
-			Kind:    engine.ErrUnauthenticated,
+			Kind:    errs.ErrUnauthenticated,
 			Message: i18n.T("you are no longer signed in, and the password was not changed; sign in again"),
 		})
 		return

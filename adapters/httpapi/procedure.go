@@ -3,10 +3,10 @@ package httpapi
 import (
 	"errors"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -88,7 +88,7 @@ func (c *call) adopt(
 	// only. If a standard refuses, Adopt returns the details beside the error. For a dry run, those are the answer.
 	// An ErrInvalid without districts is about the request itself, such as fields that contradict each other.
 	doc, err = admin.For(c.client.InDistrict("")).Adopt(c.ctx(), adoption)
-	isRefused := errors.Is(err, engine.ErrInvalid) && doc.Districts != nil
+	isRefused := errors.Is(err, errs.ErrInvalid) && doc.Districts != nil
 	if adoption.DryRun && isRefused {
 		return doc, nil
 	}

@@ -92,7 +92,7 @@ type server struct {
 // concurrent use. The caller still owns the engine and must call its Run method.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
-		return nil, &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
+		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
 	}
 	config.Log = web.Logger(config.Log)
 	config.Language = cmp.Or(config.Language, eng.Language())
@@ -150,7 +150,7 @@ func (s *server) parseAddresses() error {
 		public, ok := ParsePublicURL(s.PublicURL)
 		if !ok {
 			return &errs.Error{
-				Kind:    engine.ErrInvalid,
+				Kind:    errs.ErrInvalid,
 				Message: i18n.T("PublicURL must look like https://host or https://host/path"),
 			}
 		}
@@ -167,7 +167,7 @@ func (s *server) parseAddresses() error {
 	for i, address := range s.Origins {
 		origin, ok := ParseOrigin(address)
 		if !ok {
-			return &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("each of Origins must look like https://host")}
+			return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("each of Origins must look like https://host")}
 		}
 		s.Origins[i] = origin
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -210,7 +211,7 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	var token view.Token
 	issue("", portal, chi).expect(http.StatusOK, &token)
 	w.tokens["portal"] = token.Secret
-	if _, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), "xa-a", *token.Service, time.Hour); !errors.Is(err, engine.ErrConflict) {
+	if _, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), "xa-a", *token.Service, time.Hour); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("the operator shares the administrator's name: %v", err)
 	}
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -40,7 +40,7 @@ func (s *server) identify(r *http.Request) (view.Identity, error) {
 	}
 
 	who, err := authenticate(r.Context(), cookie.Value)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return view.Identity{}, nil // the session has expired or is unknown; they can sign in again
 	}
 	return who, err

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // applicantCookie is the suffix of the cookie that holds an applicant's session.
@@ -66,7 +66,7 @@ func (s *server) identifyApplicant(r *http.Request) (login string, err error) {
 	}
 
 	login, err = s.Access.AuthenticateApplicant(r.Context(), cookie.Value)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return "", nil // they can sign in again
 	}
 	return login, err

@@ -8,7 +8,6 @@ import (
 
 	"github.com/coreos/go-oidc/v3/oidc"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -59,9 +58,9 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 	// The provider has said who this is, so signing in again would not help. A login that does not match exactly one
 	// officer is therefore denied, not unauthenticated.
 	who, err := s.Access.FindByLogin(r.Context(), "", login)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return next, &errs.Error{
-			Kind:    engine.ErrDenied,
+			Kind:    errs.ErrDenied,
 			Message: i18n.T("this login is not linked to an officer who holds a post here"),
 			Hint:    i18n.T("ask an administrator to add it as login in the district file"),
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -99,5 +98,5 @@ func (r Remarks) Lines(lang i18n.Lang) (lines []string) {
 // refusal returns the error for a workbook that has these faults. Its message has a line for each.
 func (r Remarks) refusal() error {
 	heading := i18n.T("nothing was loaded; correct the following, and load the workbook again")
-	return &errs.Error{Kind: engine.ErrInvalid, Message: i18n.Join(slices.Insert(r.texts(), 0, heading), "\n")}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(slices.Insert(r.texts(), 0, heading), "\n")}
 }

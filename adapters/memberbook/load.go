@@ -31,7 +31,7 @@ type Loader struct {
 
 // Load loads a workbook, or its sheets as CSV files. The notes name the rows that were left out, and any warnings.
 //
-// If any row is faulty, nothing is loaded, and the error is an [engine.ErrInvalid] whose message has a heading and then
+// If any row is faulty, nothing is loaded, and the error is an [errs.ErrInvalid] whose message has a heading and then
 // a line for each fault, up to 100. Each district has a transaction of its own. After any other error, the effect has
 // those that were loaded, and the same call loads the rest.
 func (l Loader) Load(ctx context.Context, files ...source.File) (effect admin.Effect, notes Remarks, err error) {
@@ -164,7 +164,7 @@ func (p *plan) addRefusal(err error) {
 	refused, hasFaults := errors.AsType[*source.Error](err)
 	if !hasFaults {
 		// Only the refusal of a single file can come without its name.
-		isRefusal := errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrDenied)
+		isRefusal := errors.Is(err, errs.ErrInvalid) || errors.Is(err, errs.ErrDenied)
 		if isRefusal && len(p.members) == 1 {
 			p.faults.add(p.members[0].row.place, "%v", i18n.ErrorText(err))
 		}

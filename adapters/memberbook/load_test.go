@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -163,7 +164,7 @@ func (f *fixture) expectSample() {
 func (f *fixture) expectRefusal(sheets []string, want ...string) {
 	f.t.Helper()
 	_, _, err := f.load(sheets...)
-	if !errors.Is(err, engine.ErrInvalid) {
+	if !errors.Is(err, errs.ErrInvalid) {
 		f.t.Fatalf("the error is %v", err)
 	}
 	text := i18n.ErrorText(err)
@@ -369,18 +370,18 @@ func TestAnInterruptedLoadIsRepeated(t *testing.T) {
 func TestWhoLoadsIntoWhichProvince(t *testing.T) {
 	f := newFixture(t)
 	f.loadFile(strings.NewReplacer("tinh", "khac", "lan:", "mai:").Replace(provinceFile))
-	if _, _, err := f.load(districtSheet, staffSheet); !errors.Is(err, engine.ErrInvalid) {
+	if _, _, err := f.load(districtSheet, staffSheet); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("without a province: %v", err)
 	}
 	f.Province = "khac"
-	if _, _, err := f.load(districtSheet, staffSheet); !errors.Is(err, engine.ErrDenied) {
+	if _, _, err := f.load(districtSheet, staffSheet); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("into another's province: %v", err)
 	}
 
 	f.Province = "tinh"
 	f.mustLoad(districtSheet, staffSheet)
 	f.Client = f.Engine.As(view.Identity{District: firstWard, Officer: "yen"})
-	if _, _, err := f.load(districtSheet); !errors.Is(err, engine.ErrDenied) {
+	if _, _, err := f.load(districtSheet); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("by a ward's administrator: %v", err)
 	}
 }

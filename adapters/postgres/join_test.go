@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -194,7 +195,7 @@ var joinCases = []struct {
 		_, err := a.ann.OpenCase(a.Context(), engine.Opening{Procedure: "fee", Command: engine.Command{InTx: a.record(ref, ref, nil)}})
 		return err
 	}},
-	{name: "refused by the loop policy", want: engine.ErrRefused, state: "paid", do: func(a, _ shop, ref string) error {
+	{name: "refused by the loop policy", want: errs.ErrRefused, state: "paid", do: func(a, _ shop, ref string) error {
 		a.plain(a.ann, ref, "pay")
 		a.plain(a.ben, ref, "return")
 		a.plain(a.ann, ref, "pay")
@@ -204,7 +205,7 @@ var joinCases = []struct {
 		}
 		return err
 	}},
-	{name: "refused after a timer fell due", want: engine.ErrRefused, state: "unpaid", do: func(a, _ shop, ref string) error {
+	{name: "refused after a timer fell due", want: errs.ErrRefused, state: "unpaid", do: func(a, _ shop, ref string) error {
 		_, err := a.ann.Do(a.Context(), ref, engine.Command{Event: "sign", At: a.nextWeek(), InTx: a.record(ref, ref, nil)})
 		if !slices.Contains(a.stored()[ref], casefile.Expired) {
 			a.Error("the timer's entry was not committed")
@@ -237,7 +238,7 @@ var joinCases = []struct {
 		b.plain(b.ann, ref, engine.Note)
 		return a.pay(ref, nil)
 	}},
-	{name: "a conflict and then a refusal", want: engine.ErrRefused, calls: -1, state: "paid", do: func(a, b shop, ref string) error {
+	{name: "a conflict and then a refusal", want: errs.ErrRefused, calls: -1, state: "paid", do: func(a, b shop, ref string) error {
 		b.plain(b.ann, ref, "pay")
 		return a.pay(ref, nil)
 	}},
@@ -267,16 +268,16 @@ var joinCases = []struct {
 		})})
 		return err
 	}},
-	{name: "it commits", want: engine.ErrInvalid, calls: 1, rows: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
+	{name: "it commits", want: errs.ErrInvalid, calls: 1, rows: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
 		return a.pay(ref, func(_ context.Context, tx *sql.Tx) error { return tx.Commit() })
 	}},
-	{name: "it rolls back and begins again", want: engine.ErrInvalid, calls: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
+	{name: "it rolls back and begins again", want: errs.ErrInvalid, calls: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
 		return a.pay(ref, run("rollback; begin"))
 	}},
-	{name: "it violates a deferred constraint", want: engine.ErrInvalid, calls: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
+	{name: "it violates a deferred constraint", want: errs.ErrInvalid, calls: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
 		return a.pay(ref, run(`update payment set replaces = 'nothing'`))
 	}},
-	{name: "it hides an error", onlyPostgres: true, want: engine.ErrInvalid, calls: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
+	{name: "it hides an error", onlyPostgres: true, want: errs.ErrInvalid, calls: 1, state: "unpaid", do: func(a, _ shop, ref string) error {
 		return a.pay(ref, func(ctx context.Context, tx *sql.Tx) error { _ = run("select 1/0")(ctx, tx); return nil })
 	}},
 	{name: "it holds up no other case", onlyPostgres: true, calls: 1, rows: 1, state: "paid", do: func(a, _ shop, ref string) error {
@@ -296,7 +297,7 @@ var joinCases = []struct {
 	}},
 	{name: "it changes its session", onlyPostgres: true, calls: 3, rows: 1, state: "paid", do: func(a, _ shop, ref string) error {
 		const change = `set search_path = nowhere; set role pg_monitor; set timezone = 'Asia/Tokyo'`
-		if err := a.pay(a.open(), run(change+"; commit")); !errors.Is(err, engine.ErrInvalid) {
+		if err := a.pay(a.open(), run(change+"; commit")); !errors.Is(err, errs.ErrInvalid) {
 			return fmt.Errorf("its own commit gave %v", err)
 		}
 		return cmp.Or(a.pay(a.open(), run(change)), a.pay(ref, nil))
@@ -319,7 +320,7 @@ func race(a, b shop, ref string, want int64, id func(int) string) error {
 			_, err := []shop{a, b}[i%2].ann.Do(a.Context(), ref, engine.Command{ID: id(i), Event: "pay", InTx: a.record(id(i), ref, nil)})
 			if err == nil {
 				accepted.Add(1)
-			} else if !errors.Is(err, engine.ErrRefused) {
+			} else if !errors.Is(err, errs.ErrRefused) {
 				a.Error(err)
 			}
 		})
@@ -368,7 +369,7 @@ func TestAStoreThatCannotJoinSaysSoFirst(t *testing.T) {
 		})
 		shop{T: t}.must(err)
 		opening := engine.Opening{Procedure: "fee", Command: engine.Command{InTx: func(context.Context, *sql.Tx) error { panic("called") }}}
-		if _, err := eng.As(view.Identity{District: "town", Officer: "ann"}).OpenCase(t.Context(), opening); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := eng.As(view.Identity{District: "town", Officer: "ann"}).OpenCase(t.Context(), opening); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("the error is %v", err)
 		}
 		for range s.Log(t.Context(), "town", 0) {
@@ -408,7 +409,7 @@ func TestACutConnectionKeepsRowAndMoveTogether(t *testing.T) {
 			}{{"release savepoint", pgtest.CutBeforeSend}, {commit, pgtest.CutEOF}, {commit, pgtest.CutReset}, {commit, pgtest.CutBeforeSend}} {
 				ref := s.open()
 				proxy.CutOn(cut.at, cut.how, 0)
-				if err := s.pay(ref, nil); !errors.Is(err, engine.ErrUnavailable) {
+				if err := s.pay(ref, nil); !errors.Is(err, errs.ErrUnavailable) {
 					t.Errorf("cut %d at %q: %v", cut.how, cut.at, err)
 				}
 				s.must(s.pay(ref, nil))

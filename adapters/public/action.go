@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func actionURL(c *applicant.Case, action applicant.Action) string {
@@ -32,7 +32,7 @@ func (req *request) act(own *ownCase) error {
 	}
 
 	// The action has been used with other answers, or the office no longer asks the same.
-	if errors.Is(err, engine.ErrConflict) {
+	if errors.Is(err, errs.ErrConflict) {
 		return req.redirect(caseURL(own.Number) + "?" + staleQuery)
 	}
 	return err
@@ -60,7 +60,7 @@ func (req *request) sendAgain(task *errand) error {
 
 	given := req.readAnswers(task)
 	if given.step != stepSend || len(given.problems) > 0 {
-		return engine.ErrConflict
+		return errs.ErrConflict
 	}
 	sent, err := task.send(given.formID, given.input(req.lang))
 	if err != nil {

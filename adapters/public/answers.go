@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -193,7 +193,7 @@ func (req *request) store(task *errand, field *view.FormField, part *multipart.P
 			req.say("Scan or photograph it at a lower quality, or send each page as a file of its own."))
 	case content.err != nil: // the sender has failed, and not the server
 		given.addProblem(field.Name, req.say("The file «%s» did not arrive whole.", part.FileName()))
-	case errors.Is(err, engine.ErrInvalid) && content.hasContent && !takesAdvisedTypes:
+	case errors.Is(err, errs.ErrInvalid) && content.hasContent && !takesAdvisedTypes:
 		given.addProblem(field.Name, req.say("The file «%s» is of a type that we cannot take. %s", part.FileName(), field.Limits))
 	case err != nil:
 		given.addProblem(field.Name, req.say("The file «%s» was not added. %s", part.FileName(), req.explain(err)))

@@ -5,8 +5,8 @@ import (
 	"net/http"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // apply shows and takes the form of an application.
@@ -42,7 +42,7 @@ func (req *request) apply() error {
 
 	// The applicant has gone back to a form that opened a case, and has posted it again, to be checked or with other
 	// answers.
-	if errors.Is(err, engine.ErrConflict) {
+	if errors.Is(err, errs.ErrConflict) {
 		page := errorPage{
 			layout: req.newLayout(req.say("You have already sent this application"), offered.District.Title),
 			Advice: req.say("It is among your cases, with the answers that you sent first. To change them, ask the desk."),

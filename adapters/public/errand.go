@@ -6,7 +6,6 @@ import (
 	"net/http"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -94,7 +93,7 @@ func (req *request) renderChecked(task *errand, given *answers) error {
 
 // renderFormAgain shows the form with its answers, and with what refusal says is wrong. refusal may be nil.
 func (req *request) renderFormAgain(task *errand, given *answers, refusal error) error {
-	if errors.Is(refusal, engine.ErrConflict) {
+	if errors.Is(refusal, errs.ErrConflict) {
 		return refusal
 	}
 

@@ -5,13 +5,12 @@ import (
 	"net/http"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
-var errNoPage = &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("there is no such page")}
+var errNoPage = &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("there is no such page")}
 
 // errorPage says that a page cannot be shown, and what to do. Its words depend only on the kind of error.
 type errorPage struct {
@@ -32,7 +31,7 @@ func (req *request) renderError(err error) {
 		page.layout = req.newLayout(req.say("Sorry, something went wrong on our side"), "")
 		page.Advice = req.say("Please try again in a few minutes. It is safe to send a form again.")
 		page.Reference = web.RequestOf(req.ctx()).ID
-	case errors.Is(err, engine.ErrNotFound):
+	case errors.Is(err, errs.ErrNotFound):
 		page.layout = req.newLayout(req.say("We cannot find this page"), "")
 		page.Advice = req.say("The address may be mistyped, or the page may no longer exist.")
 	default: // a denial or a refusal, for example

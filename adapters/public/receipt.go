@@ -6,9 +6,9 @@ import (
 	"net/url"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // receipt is what opens one case.
@@ -112,7 +112,7 @@ func (req *request) withReceipt(given receipt) (*applicant.Client, error) {
 
 // isRefusedReceipt reports whether a receipt was wrong, or was not checked after too many wrong ones.
 func isRefusedReceipt(err error) bool {
-	return errors.Is(err, engine.ErrUnauthenticated) || errors.Is(err, signin.ErrTooManyAttempts)
+	return errors.Is(err, errs.ErrUnauthenticated) || errors.Is(err, signin.ErrTooManyAttempts)
 }
 
 // renderRefusedReceipt asks for the receipt again. A wrong number and wrong letters get the same response.
@@ -147,7 +147,7 @@ func (s *server) handleCase(handler func(*request, *ownCase) error) http.Handler
 	return s.handle(func(req *request) error {
 		number := req.r.PathValue("case")
 		own, err := req.openCase(number)
-		if errors.Is(err, engine.ErrNotFound) {
+		if errors.Is(err, errs.ErrNotFound) {
 			problem := req.say("To see this case, enter the code on its receipt.")
 			return req.renderLookup(web.Status(web.CodeNotFound), receipt{Number: number}, problem)
 		}
@@ -169,7 +169,7 @@ func (req *request) openCase(number string) (*ownCase, error) {
 			return &ownCase{Case: found, client: req.login}, nil
 		}
 		// A case that is not the login's, such as one filed at the desk, may still be opened by its receipt.
-		if !errors.Is(err, engine.ErrNotFound) {
+		if !errors.Is(err, errs.ErrNotFound) {
 			return nil, err
 		}
 	}

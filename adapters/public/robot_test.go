@@ -257,7 +257,7 @@ func (o *office) as(officer string) *engine.Client {
 func (o *office) receive(name string) (number string) {
 	for _, officer := range starterStaff {
 		offered, err := o.as(officer).OpeningOptions(o.t.Context(), engine.Opening{Procedure: name})
-		if errors.Is(err, engine.ErrDenied) {
+		if errors.Is(err, errs.ErrDenied) {
 			continue
 		}
 		o.check(err)

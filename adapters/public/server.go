@@ -40,7 +40,7 @@ type server struct {
 // in progress, and signs applicants in and out.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
-		return nil, &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
+		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
 	}
 	config.Log = web.Logger(config.Log)
 	s := &server{Config: config, engine: eng}

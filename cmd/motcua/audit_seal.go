@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func auditSealCmd(app *app) *cobra.Command {
@@ -42,7 +42,7 @@ func (s *session) sealDistrict(ctx context.Context, district string) (audit.Seal
 	// whose log is still sealed by itself.
 	sealer := audit.NewSealer(s.engine)
 	doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
-	if !errors.Is(err, engine.ErrNotFound) {
+	if !errors.Is(err, errs.ErrNotFound) {
 		return doc, err
 	}
 
@@ -65,7 +65,7 @@ func (s *session) sealAllDistricts(ctx context.Context) (render.Seals, error) {
 		doc, err := sealer.Seal(ctx, district, audit.SealSizes{})
 		// On Citus, a district's name is entered in the directory before its first record is stored. If that record is
 		// still being written, or has failed, there is nothing to seal, and the other districts still need their seals.
-		if errors.Is(err, engine.ErrNotFound) {
+		if errors.Is(err, errs.ErrNotFound) {
 			continue
 		}
 		if err != nil {

@@ -21,9 +21,9 @@ import (
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -172,7 +172,7 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 			return ctx.Err()
 		}
 
-		if errors.Is(err, engine.ErrNotFound) {
+		if errors.Is(err, errs.ErrNotFound) {
 			// A store may list a district whose first record was never stored. It has no history to witness yet.
 			if !slices.Contains(known, district) {
 				continue
@@ -309,7 +309,7 @@ func (s sealServer) Seal(ctx context.Context, district string, since audit.SealS
 	return doc, err
 }
 
-// get reads a JSON document of the API. Status 404 gives an engine.ErrNotFound, by which take tells a district that the
+// get reads a JSON document of the API. Status 404 gives an errs.ErrNotFound, by which take tells a district that the
 // server does not have from a failure of the server.
 func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
@@ -332,7 +332,7 @@ func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...
 	case http.StatusOK:
 		return json.NewDecoder(io.LimitReader(response.Body, maxSealText)).Decode(doc)
 	case http.StatusNotFound:
-		return fmt.Errorf("%s: %w", response.Status, engine.ErrNotFound)
+		return fmt.Errorf("%s: %w", response.Status, errs.ErrNotFound)
 	}
 	return errors.New(response.Status)
 }

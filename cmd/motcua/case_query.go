@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func caseShowCmd(app *app) *cobra.Command {
@@ -153,7 +154,7 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 // switchToViewer makes the session ask as the officer of --as, and returns a ref by which they can find the case.
 func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string) (ref string, err error) {
 	district, id, err := s.locate(ctx, typed, q.viewer)
-	if errors.Is(err, engine.ErrNotFound) {
+	if errors.Is(err, errs.ErrNotFound) {
 		// locate does not find a confidential case that is hidden from the viewer, and takes a plain name for an
 		// officer of the case's district. An auditor of another district may thus still find the case when asking as
 		// themselves. If viewAs fails too, the error about the case is the one that is returned below.

@@ -76,5 +76,5 @@ func mayMeanAdvice(err error) bool {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return refused.Detail.Code == casefile.CodeNoSuchMove
 	}
-	return errors.Is(err, engine.ErrConflict)
+	return errors.Is(err, errs.ErrConflict)
 }

@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -183,7 +183,7 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 // loadIndicators returns the shipped framework of that name, or else reads the name as a file.
 func loadIndicators(name string) (*finding.Framework, error) {
 	shipped, err := report.Framework(name)
-	if !errors.Is(err, engine.ErrNotFound) {
+	if !errors.Is(err, errs.ErrNotFound) {
 		return shipped, err
 	}
 

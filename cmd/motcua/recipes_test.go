@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
@@ -121,7 +122,7 @@ func playRecipe(t *testing.T, file, story string) {
 			cmd.Input = map[string]any{engine.KeyReason: "see the letter"}
 		}
 		_, err = ward.Do(ctx, id, cmd)
-		if mustFail := step[0] == '!'; mustFail && !errors.Is(err, engine.ErrRefused) || !mustFail && err != nil {
+		if mustFail := step[0] == '!'; mustFail && !errors.Is(err, errs.ErrRefused) || !mustFail && err != nil {
 			t.Fatalf("Do of step %s: %v; want a refusal: %t", step, err, mustFail)
 		}
 		must(t, eng.RunOnce(ctx))

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -137,7 +138,7 @@ func wantText(t testing.TB, text string, parts ...string) {
 func (p testProvince) refuseList(file, procedures, want string) {
 	p.T.Helper()
 	_, err := p.TryLoad(edited(file, "[letter]", procedures), admin.LoadOptions{})
-	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), want) {
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), want) {
 		p.T.Errorf("got %v, want ErrInvalid with %q", err, want)
 	}
 }
@@ -191,7 +192,7 @@ func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
 		a := admin.Adoption{Procedure: "note", Version: 1} // new to all wards
 		faulty.Inject(storetest.Fault{Op: "Append", Call: call})
 		_, err := admin.For(p.Client).Adopt(t.Context(), a)
-		if !errors.Is(err, engine.ErrUnavailable) {
+		if !errors.Is(err, errs.ErrUnavailable) {
 			t.Fatal(err)
 		}
 		Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), a)))
@@ -435,7 +436,7 @@ func TestAdoptWhoMay(t *testing.T) {
 		{van, admin.Adoption{Version: 2}, true},
 	} {
 		step.what.Procedure = "letter"
-		if _, err := admin.For(step.who).Adopt(t.Context(), step.what); step.allowed && err != nil || !step.allowed && !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(step.who).Adopt(t.Context(), step.what); step.allowed && err != nil || !step.allowed && !errors.Is(err, errs.ErrDenied) {
 			t.Fatalf("step %d: %v", i, err)
 		}
 	}
@@ -558,7 +559,7 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	reason[engine.KeyStated] = o.Received
 	_, later := ward.Do(t.Context(), opened.Case, engine.Command{Event: engine.ReceivedEarlier, Actor: "an", Input: reason})
 	for _, err := range []error{early, later} {
-		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "cannot take a case that was received on") {
+		if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "cannot take a case that was received on") {
 			t.Errorf("an earlier receipt gives %v", err)
 		}
 	}
@@ -688,13 +689,13 @@ func TestAPlannedFileKeepsToTheRevision(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load(commune("a") + "revision: 2\n")
 	for _, o := range []admin.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
-		if _, err := p.TryLoad(commune("a")+"revision: 1\n", o); !errors.Is(err, engine.ErrConflict) {
+		if _, err := p.TryLoad(commune("a")+"revision: 1\n", o); !errors.Is(err, errs.ErrConflict) {
 			t.Errorf("loading an older revision with %+v = %v, want ErrConflict", o, err)
 		}
 	}
 	Must(t, ErrOf(p.TryLoad(edited(commune("a"), "chi:", "cam:")+"revision: 3\n", admin.LoadOptions{On: dayAfter(1)})))
 	p.skipTo(2)
-	if _, err := p.TryLoad(commune("a")+"revision: 2\n", admin.LoadOptions{}); !errors.Is(err, engine.ErrConflict) {
+	if _, err := p.TryLoad(commune("a")+"revision: 2\n", admin.LoadOptions{}); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("the older file undoes the planned one: %v", err)
 	}
 }
@@ -724,7 +725,7 @@ func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
 	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
 		_, err := admin.For(p.As(view.Identity{District: "a", Officer: "quan"})).LoadDistricts(t.Context(), []source.File{DistrictFile(alone)}, o)
-		if !errors.Is(err, engine.ErrDenied) {
+		if !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("LoadDistricts without the province, with %+v = %v, want ErrDenied", o, err)
 		}
 	}
@@ -735,14 +736,14 @@ func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
 	p := virtualProvince(t)
 	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{letterFile(4, "chair")}, DryRun: true})
 	wantText(t, fmt.Sprint(err), "«chair»")
-	if _, err := p.Procedure(t.Context(), "letter", 4); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := p.Procedure(t.Context(), "letter", 4); !errors.Is(err, errs.ErrNotFound) {
 		t.Error(err)
 	}
 }
 
 func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
 	p := virtualProvince(t)
-	for by, want := range map[string]error{"quan": engine.ErrInvalid, "a:quan": engine.ErrDenied, "province:van": nil} {
+	for by, want := range map[string]error{"quan": errs.ErrInvalid, "a:quan": errs.ErrDenied, "province:van": nil} {
 		migration := engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by, DryRun: true}
 		if _, err := p.Migrate(t.Context(), migration); !errors.Is(err, want) {
 			t.Errorf("Migrate by %s = %v, want %v", by, err, want)
@@ -843,7 +844,7 @@ func TestAdoptNamesTheFilesThatDeclareOneVersion(t *testing.T) {
 		Calendars:  procedures.Calendar,
 	})
 	_, err := admin.For(node.InDistrict("")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 4})
-	if !errors.Is(err, engine.ErrInvalid) {
+	if !errors.Is(err, errs.ErrInvalid) {
 		t.Fatal(err)
 	}
 	wantText(t, err.Error(), "one.yaml and two.yaml both declare letter")

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
@@ -67,7 +68,7 @@ func TestFailingWritesAreReportedWithTheirCause(t *testing.T) {
 				t.Helper()
 				o := PermitOpening("")
 				o.At = time.Time{}
-				if _, err := city.InDistrict("ward").OpenCase(t.Context(), o); !errors.Is(err, engine.ErrUnavailable) {
+				if _, err := city.InDistrict("ward").OpenCase(t.Context(), o); !errors.Is(err, errs.ErrUnavailable) {
 					t.Fatalf("%v: the opening ends with %v", c.failure, err)
 				}
 			}

@@ -52,7 +52,7 @@ func (Approval) Precautions() []i18n.Text {
 //
 // It covers the lineage of the client's district or, if the client names none, all lineages in which the caller has
 // [auth.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
-// Districts that do not answer are left out; the operator then also gets an [engine.ErrUnavailable] that names them.
+// Districts that do not answer are left out; the operator then also gets an [errs.ErrUnavailable] that names them.
 func (c Client) Approval(ctx context.Context) (Approval, error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -68,7 +68,7 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 // status. So first repeat the work that was lost; see [Approval.Precautions].
 //
 // It covers the same districts as [Client.Approval], and does nothing if none awaits approval. base is the Base of
-// that response, or "" to approve whatever waits now. The error is [engine.ErrConflict] if something else waits by
+// that response, or "" to approve whatever waits now. The error is [errs.ErrConflict] if something else waits by
 // now. After an error some districts may be approved; call Approve again for the rest. The error that names
 // districts which did not answer comes with the response for the others.
 func (c Client) Approve(ctx context.Context, base string) (Approval, error) {

@@ -10,7 +10,7 @@ import (
 
 // MarkAttachments ensures that all engines on a store keep their attachments in the same place. The first engine to
 // call it leaves a mark among its attachments, and records the mark in the store. From then on, an engine whose
-// Config.Attachments lacks the mark cannot store, erase or back up an attachment, and gets [engine.ErrInvalid] from
+// Config.Attachments lacks the mark cannot store, erase or back up an attachment, and gets [errs.ErrInvalid] from
 // MarkAttachments.
 //
 // With replace, the attachments of e become the valid ones, also for engines that are already open. Use it after the
@@ -27,7 +27,7 @@ func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error 
 	return marked.Mark(ctx, config.Random, replace)
 }
 
-// CheckAttachments returns [engine.ErrUnavailable] if the engine's attachments cannot be read, and [engine.ErrInvalid]
+// CheckAttachments returns [errs.ErrUnavailable] if the engine's attachments cannot be read, and [errs.ErrInvalid]
 // if they lack the mark of [MarkAttachments]. It writes nothing, and returns nil without Config.Attachments.
 func CheckAttachments(ctx context.Context, e *engine.Engine) error {
 	marked, ok := core.Unwrap(e).Config.Attachments.(*attachment.Marked)

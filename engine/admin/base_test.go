@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
@@ -96,7 +96,7 @@ func TestAStaleFileThatConflictsIsRefused(t *testing.T) {
 		first, second := editedFile(c, x.first), editedFile(c, x.second)
 		c.Load(first)
 		for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: April}} {
-			if _, err := c.TryLoad(second, o); !errors.Is(err, engine.ErrConflict) || !strings.Contains(err.Error(), x.want) {
+			if _, err := c.TryLoad(second, o); !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), x.want) {
 				t.Errorf("%+v: want %q: %v", o, x.want, err)
 			}
 		}

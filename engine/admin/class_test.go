@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -20,12 +20,12 @@ func TestAWardCannotChangeItsOwnClasses(t *testing.T) {
 		return err
 	}
 
-	if err := load("a", "quan", "classes: [remote]\n"); !errors.Is(err, engine.ErrDenied) {
+	if err := load("a", "quan", "classes: [remote]\n"); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("the ward gave itself a class: %v", err)
 	}
 	Must(t, load("province", "van", "classes: [remote, island]\n"))
 	Must(t, load("a", "quan", "classes: [island, remote]\n"))
-	if err := load("a", "quan", ""); !errors.Is(err, engine.ErrDenied) {
+	if err := load("a", "quan", ""); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("the ward left its classes: %v", err)
 	}
 }

@@ -12,16 +12,16 @@ import (
 // time from the [engine.Client] that was passed to [For]. It is immutable, cheap to create and safe for concurrent use.
 //
 // Where a method needs one district and the client names none, it takes the caller's own, or else the only district in
-// the store. If that leaves several, the error is [engine.ErrInvalid]. An unknown district is [engine.ErrNotFound].
+// the store. If that leaves several, the error is [errs.ErrInvalid]. An unknown district is [errs.ErrNotFound].
 //
 // Each method names the right that it needs; [auth.Rights] says who has that right. In addition to the errors that it
 // lists, a method returns
 //
-//   - [engine.ErrUnauthenticated] if the caller is not known, and [engine.ErrDenied] if they lack the right;
-//   - [engine.ErrUnavailable] if the store does not answer.
+//   - [errs.ErrUnauthenticated] if the caller is not known, and [errs.ErrDenied] if they lack the right;
+//   - [errs.ErrUnavailable] if the store does not answer.
 //
-// A method that writes, even in a dry run, returns [engine.ErrInvalid] if the client asks about another time (see
-// [engine.Client.At]). Except for [Client.ConfirmClock], it also returns [engine.ErrUnavailable] while there is an
+// A method that writes, even in a dry run, returns [errs.ErrInvalid] if the client asks about another time (see
+// [engine.Client.At]). Except for [Client.ConfirmClock], it also returns [errs.ErrUnavailable] while there is an
 // [UntrustedClock].
 type Client struct{ client *engine.Client }
 

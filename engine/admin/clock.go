@@ -31,7 +31,7 @@ type ClockConfirmed struct {
 //   - if, at start-up, the clock is five minutes behind the time at which the store was last in use, or more than ten
 //     working days ahead of it.
 //
-// Meanwhile no timer fires, changes fail with [engine.ErrUnavailable], and queries answer as of the last trusted
+// Meanwhile no timer fires, changes fail with [errs.ErrUnavailable], and queries answer as of the last trusted
 // time. The clock is trusted again when it is corrected, or with [Client.ConfirmClock].
 //
 // The engine always trusts a virtual clock, a clock that agrees with a database server on another machine, and any
@@ -47,7 +47,7 @@ func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock
 // An entry that a wrong clock has dated in the future cannot be undone. For that reason ConfirmClock calls backUp,
 // unless it is nil, after all checks have passed. If backUp fails, its error is returned and nothing is written.
 //
-// The caller needs [auth.OpClockConfirm] in every district. The error is [engine.ErrInvalid] if the clock is trusted,
+// The caller needs [auth.OpClockConfirm] in every district. The error is [errs.ErrInvalid] if the clock is trusted,
 // if stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
 func (c Client) ConfirmClock(
 	ctx context.Context, stated time.Time, backUp func(context.Context) error,

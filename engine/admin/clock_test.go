@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -92,7 +93,7 @@ func TestAJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 			m.jump(by)
 			time.Sleep(3 * time.Minute)
 			err := claim(c, id)
-			if !errors.Is(err, engine.ErrUnavailable) ||
+			if !errors.Is(err, errs.ErrUnavailable) ||
 				!strings.Contains(err.Error(), "clock shows") || !strings.Contains(err.Error(), "ConfirmClock") {
 				t.Errorf("%v: a command: %v", by, err)
 			}
@@ -169,10 +170,10 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		defer stop()
 		c, backups := m.start(), 0
 		backUp := func(context.Context) error { backups++; return nil }
-		if _, err := admin.For(c.AsOfficer("ward", "gam")).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrDenied) {
+		if _, err := admin.For(c.AsOfficer("ward", "gam")).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("the administrator of one ward: %v", err)
 		}
-		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Add(-day), backUp); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now().Add(-day), backUp); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("another day: %v", err)
 		}
 		full := errors.New("the disk is full")
@@ -193,7 +194,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || !audit.OK {
 			t.Errorf("audit.Replay finds %v, %v; want no discrepancy", audit.FirstDiscrepancy, err)
 		}
-		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(c.Client).ConfirmClock(t.Context(), m.now(), backUp); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("once more: %v", err)
 		}
 	})
@@ -204,7 +205,7 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 		m, _ := newMachine(t, Monday.AddDate(0, 6, 0))
 		m.wrong.Store(0)
 		_, err := admin.For(m.start().Client).ConfirmClock(t.Context(), m.now(), nil)
-		if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
+		if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "restore") {
 			t.Errorf("confirming: %v", err)
 		}
 		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || audit.OK ||

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -79,15 +79,15 @@ func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newDelegation(t)
 			for _, by := range []string{"ich", "annex:tam"} {
-				if err := loadAs(c, by, file); !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), "guest") {
+				if err := loadAs(c, by, file); !errors.Is(err, errs.ErrDenied) || !strings.Contains(err.Error(), "guest") {
 					t.Errorf("loaded by %s: %v", by, err)
 				}
-				if _, err := c.TryLoad(file, admin.LoadOptions{On: April, By: by}); !errors.Is(err, engine.ErrDenied) {
+				if _, err := c.TryLoad(file, admin.LoadOptions{On: April, By: by}); !errors.Is(err, errs.ErrDenied) {
 					t.Errorf("planned by %s: %v", by, err)
 				}
 			}
 			files := []source.File{DistrictFile(file)}
-			if _, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
+			if _, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{}); !errors.Is(err, errs.ErrDenied) {
 				t.Errorf("loaded by Ich's own client: %v", err)
 			}
 			if auditsGuest(c, "ich") || auditsGuest(c, "oanh") || !auditsGuest(c, "khue") {
@@ -121,7 +121,7 @@ func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
 		if l := c.Load(host); (len(l.Warnings) > 0) == isAllowed {
 			t.Errorf("planned by %s: warnings %v", by, l.Warnings)
 		}
-		if err := c.Advance(t.Context(), Monday.AddDate(0, 2, 0)); errors.Is(err, engine.ErrDenied) == isAllowed {
+		if err := c.Advance(t.Context(), Monday.AddDate(0, 2, 0)); errors.Is(err, errs.ErrDenied) == isAllowed {
 			t.Errorf("planned by %s: %v", by, err)
 		}
 		if auditsGuest(c, "oanh") != isAllowed {
@@ -135,7 +135,7 @@ func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
 	ich, linh := c.AsOfficer("host", "ich"), c.AsOfficer("host", "linh")
 	for _, op := range []auth.Operation{auth.OpPasswordReset, auth.OpDistrictErase} {
 		for _, officer := range []string{"khue", "linh", "oanh"} {
-			if err := ich.Can(t.Context(), op, officer); errors.Is(err, engine.ErrDenied) == (officer == "oanh") {
+			if err := ich.Can(t.Context(), op, officer); errors.Is(err, errs.ErrDenied) == (officer == "oanh") {
 				t.Errorf("%s of %s: %v", op, officer, err)
 			}
 			Must(t, linh.Can(t.Context(), op, officer))
@@ -160,7 +160,7 @@ func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	_, err = admin.For(c.AsOfficer("host", "linh")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})
 	Must(t, err)
 	c.Load(Replaced(Replaced(host, "ich: [administrator], ", ""), "linh:", "mai:"))
-	if err := c.Advance(t.Context(), Monday.AddDate(0, 2, 0)); !errors.Is(err, engine.ErrDenied) {
+	if err := c.Advance(t.Context(), Monday.AddDate(0, 2, 0)); !errors.Is(err, errs.ErrDenied) {
 		t.Error("on the date:", err)
 	}
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 3, 0)))
@@ -173,13 +173,13 @@ func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 
 func TestALoginCannotBeCopied(t *testing.T) {
 	c := newDelegation(t)
-	if err := loadAs(c, "", Replaced(host, "oanh: [auditor]", "oanh: {login: khue, roles: [auditor]}")); !errors.Is(err, engine.ErrInvalid) {
+	if err := loadAs(c, "", Replaced(host, "oanh: [auditor]", "oanh: {login: khue, roles: [auditor]}")); !errors.Is(err, errs.ErrInvalid) {
 		t.Error("within a file:", err)
 	}
 	withLogin := func(login string) string {
 		return Replaced(guest, "ich: [administrator]", "ich: {login: "+login+", roles: [administrator]}")
 	}
-	if err := loadAs(c, "ich", withLogin("khue")); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "in use") {
+	if err := loadAs(c, "ich", withLogin("khue")); !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "in use") {
 		t.Error("from another district:", err)
 	}
 	Must(t, loadAs(c, "ich", withLogin("ich")))

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -83,7 +83,7 @@ func TestADistrictsOwnFileOpensNoDoorToAnother(t *testing.T) {
 			c := newNeighbours(t)
 			for _, opts := range []admin.LoadOptions{{}, {DryRun: true}, {On: April}} {
 				_, err := loadOwn(c, x.district, x.file, opts)
-				if !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), x.want) {
+				if !errors.Is(err, errs.ErrDenied) || !strings.Contains(err.Error(), x.want) {
 					t.Errorf("with %+v: %v", opts, err)
 				}
 			}
@@ -110,7 +110,7 @@ procedures: {}
 		c.Load(island + line)
 
 		_, err := loadOwn(c, "shore", shore+"continues: [island]\n", admin.LoadOptions{})
-		if !errors.Is(err, engine.ErrDenied) || !strings.Contains(err.Error(), key) {
+		if !errors.Is(err, errs.ErrDenied) || !strings.Contains(err.Error(), key) {
 			t.Errorf("a merger that changes %s: %v", key, err)
 		}
 	}
@@ -144,7 +144,7 @@ func TestAMergerKeepsADelegation(t *testing.T) {
 			Must(t, c.AsOfficer(x.auditing, "thu").InDistrict(x.audited).Can(t.Context(), auth.OpAudit, ""))
 
 			_, err := loadOwn(c, x.auditing, Replaced(x.file, "thu:", "van:"), admin.LoadOptions{})
-			if !errors.Is(err, engine.ErrDenied) {
+			if !errors.Is(err, errs.ErrDenied) {
 				t.Errorf("replacing the auditor: %v, want it denied", err)
 			}
 			c.CheckAudit()

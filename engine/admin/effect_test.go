@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -145,7 +145,7 @@ func TestADryRunLeavesNoTrace(t *testing.T) {
 
 	// The engine's caches know neither the holiday, nor the ward, nor the versions.
 	p.expectLetter("a", 1, 11)
-	if _, err := admin.For(p.InDistrict("new")).DistrictFile(t.Context()); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := admin.For(p.InDistrict("new")).DistrictFile(t.Context()); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the file of the rehearsed ward: %v, want ErrNotFound", err)
 	}
 	p.publish(letterFile(4, "boss"))
@@ -169,7 +169,7 @@ func TestRepeatingAnInterruptedLoadFinishesIt(t *testing.T) {
 	texts := []string{followingWard("a") + dayOff(3), followingWard("b") + dayOff(3)}
 	db.Inject(storetest.Fault{Op: "Append", Call: 2, Persistent: true})
 	effect, err := admin.For(p.Client).LoadDistricts(t.Context(), districtFiles(texts...), admin.LoadOptions{})
-	if !errors.Is(err, engine.ErrUnavailable) {
+	if !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatalf("LoadDistricts = %v, want ErrUnavailable", err)
 	}
 	wantOutline(t, effect, "a changed 0")

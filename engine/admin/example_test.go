@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -31,7 +32,7 @@ func Example() {
 	// A clerk is not an administrator.
 	alice := admin.For(eng.As(view.Identity{District: "borough", Officer: "alice"}))
 	_, err := alice.Adopt(ctx, admin.Adoption{Procedure: "permit", Version: 2, Withdraw: true})
-	fmt.Println("denied:", errors.Is(err, engine.ErrDenied))
+	fmt.Println("denied:", errors.Is(err, errs.ErrDenied))
 	// Output:
 	// borough: changed, from version 1 to 2
 	// denied: true
@@ -54,7 +55,7 @@ func ExampleClient_LoadDistricts() {
 	// A second edit starts from the same file, whose base is now out of date.
 	edited.Text = []byte(strings.ReplaceAll(current.File, "Front desk", "Counter"))
 	_, err := borough.LoadDistricts(ctx, []source.File{edited}, admin.LoadOptions{})
-	fmt.Println("conflict:", errors.Is(err, engine.ErrConflict))
+	fmt.Println("conflict:", errors.Is(err, errs.ErrConflict))
 	// Output:
 	// records: 1
 	// conflict: true

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/view"
@@ -123,7 +124,7 @@ roles: {auditor: [office]}
 	).Replace(wardWithLogin)
 	schedule(c, town)
 	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
-	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
+	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, errs.ErrNotFound) {
 		t.Error("the ward has erased the name of another district's officer:", err)
 	}
 	if got := kindsHolding(c, aboutBinh...); len(got) > 0 {
@@ -139,7 +140,7 @@ func TestForgetOfficerWhoIsOnlyInAScheduledFile(t *testing.T) {
 	Must(t, c.Advance(ctx, Monday))
 	schedule(c, Replaced(Ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))
 	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
-	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, engine.ErrNotFound) {
+	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, errs.ErrNotFound) {
 		t.Error("the second time:", err)
 	}
 	history, err := admin.For(c.Client).DistrictHistory(ctx)

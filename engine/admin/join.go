@@ -31,7 +31,7 @@ type Joining struct {
 // hours and days off. It checks all districts before it changes any. A member stays as it is, so an interrupted call
 // can be repeated. The result warns of the procedures that a district stops running.
 //
-// The caller needs [auth.OpDistrictLoad] in each district and in its province. The error is [engine.ErrInvalid] if
+// The caller needs [auth.OpDistrictLoad] in each district and in its province. The error is [errs.ErrInvalid] if
 // that province has no standard, if a due date would move, or if a [VacantRole] would appear.
 func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 	_, call, err := c.begin(ctx, core.Change)

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -103,11 +104,11 @@ func TestOnlyTheProvinceChangesMoreOfAMemberThanItsPeople(t *testing.T) {
 		"leaving":      Replaced(exportOf(c, "reed"), "province: delta", "calendar: vietnam"),
 	} {
 		for _, opts := range []admin.LoadOptions{{}, {On: April}} {
-			if _, err := loadOwn(c, "reed", file, opts); !errors.Is(err, engine.ErrDenied) {
+			if _, err := loadOwn(c, "reed", file, opts); !errors.Is(err, errs.ErrDenied) {
 				t.Errorf("%s, with %+v: %v", name, opts, err)
 			}
 		}
-		if err := loadAs(c, "son", file); !errors.Is(err, engine.ErrDenied) {
+		if err := loadAs(c, "son", file); !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("%s, in the name of the ward's administrator: %v", name, err)
 		}
 		if _, err := loadOwn(c, "delta", file, admin.LoadOptions{DryRun: true}); err != nil {
@@ -116,7 +117,7 @@ func TestOnlyTheProvinceChangesMoreOfAMemberThanItsPeople(t *testing.T) {
 	}
 
 	for _, op := range []auth.Operation{auth.OpProcedureAdopt, auth.OpCaseMigrate} {
-		if err := c.AsOfficer("reed", "son").InDistrict("reed").Can(t.Context(), op, ""); !errors.Is(err, engine.ErrDenied) {
+		if err := c.AsOfficer("reed", "son").InDistrict("reed").Can(t.Context(), op, ""); !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("%s: %v", op, err)
 		}
 		Must(t, c.AsOfficer("delta", "son").InDistrict("reed").Can(t.Context(), op, ""))
@@ -136,7 +137,7 @@ func TestNoAdministratorMakesAProvinceOrAGrant(t *testing.T) {
 		Replaced(delta, "clerk: desk", `clerk: desk, administrator: ["isle:desk"]`):                                 "delta",
 		Replaced(isle, "clerk: desk", "clerk: desk, administrator: desk") + "wards: {units: {desk: {title: Desk}}}": "isle",
 	} {
-		if _, err := loadOwn(c, author, file, admin.LoadOptions{}); !errors.Is(err, engine.ErrDenied) {
+		if _, err := loadOwn(c, author, file, admin.LoadOptions{}); !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("%s\nloaded by %s: %v", file, author, err)
 		}
 	}
@@ -157,7 +158,7 @@ func TestAMembersStaffChangesUndoNothingOfTheProvince(t *testing.T) {
 	own := admin.For(c.AsOfficer("reed", "son"))
 	history, err := own.DistrictHistory(t.Context())
 	Must(t, err)
-	if err := own.CancelPlan(t.Context(), history.Plans[0].ID); !errors.Is(err, engine.ErrDenied) {
+	if err := own.CancelPlan(t.Context(), history.Plans[0].ID); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("cancelling the province's file: %v", err)
 	}
 
@@ -172,7 +173,7 @@ func TestAStormIsCheckedForAllBeforeAnyIsClosed(t *testing.T) {
 	c := newDelta(t)
 	wantDue := openDeed(c, "reed", "an")
 	_, err := admin.For(c.AsOfficer("delta", "son")).CloseDays(t.Context(), stormIn(4, "reed", "ward"))
-	if !errors.Is(err, engine.ErrDenied) {
+	if !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("closing a stranger too: %v", err)
 	}
 	wantDue(16)
@@ -214,7 +215,7 @@ func TestJoiningMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
 	} {
 		c.Load(province)
 		err := join()
-		if !errors.Is(err, engine.ErrInvalid) {
+		if !errors.Is(err, errs.ErrInvalid) {
 			t.Fatalf("Join = %v, want a refusal that mentions %s", err, want)
 		}
 		wantText(t, err.Error(), want)

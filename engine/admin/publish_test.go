@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -166,7 +167,7 @@ func TestAPublishedFileCanBeOverwrittenAtOnce(t *testing.T) {
 	for i := range 20 {
 		text := fmt.Appendf(nil, "procedure: faulty-%d\n", i)
 		files := []source.File{{Name: "a.yaml", Text: text}, {Name: "b.yaml", Text: text}}
-		if _, err := admin.For(c.Client).Publish(t.Context(), files...); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := admin.For(c.Client).Publish(t.Context(), files...); !errors.Is(err, errs.ErrInvalid) {
 			t.Fatal(err)
 		}
 		copy(text, "overwritten")

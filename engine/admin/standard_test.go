@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -140,7 +141,7 @@ func TestAMembersFileCannotContradictTheStandard(t *testing.T) {
 	}
 
 	_, err := admin.For(p.AsOfficer("a", "quan")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: 2})
-	if !errors.Is(err, engine.ErrDenied) {
+	if !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("an adoption by the ward = %v, want ErrDenied", err)
 	}
 }
@@ -165,7 +166,7 @@ func TestTheStandardMustBindARoleButNobodyNeedHaveIt(t *testing.T) {
 	p, _ := newStandard(t)
 	adoption := admin.Adoption{Files: []source.File{letterFile(4, "chair")}}
 	doc, err := admin.For(p.Client).Adopt(t.Context(), adoption)
-	if !errors.Is(err, engine.ErrInvalid) || len(doc.Unbound) != 1 || doc.Unbound[0].Role != "chair" {
+	if !errors.Is(err, errs.ErrInvalid) || len(doc.Unbound) != 1 || doc.Unbound[0].Role != "chair" {
 		t.Fatalf("Adopt = %+v, %v; want the chair to be unbound", doc, err)
 	}
 

@@ -10,7 +10,7 @@ import (
 )
 
 // IsEmpty reports whether the store has no district, as before the first set-up. It uses no cache. If the store lists
-// districts and none of them answers, IsEmpty returns false and [engine.ErrUnavailable].
+// districts and none of them answers, IsEmpty returns false and [errs.ErrUnavailable].
 func IsEmpty(ctx context.Context, e *engine.Engine) (bool, error) {
 	return core.Unwrap(e).Districts.IsEmpty(ctx)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -36,15 +37,15 @@ func TestEnginesFindOutThatTheirAttachmentsDiffer(t *testing.T) {
 	want("the first", admin.MarkAttachments(ctx, first, false), nil)
 	want("one that shares", admin.MarkAttachments(ctx, open(st, shared), false), nil)
 	want("its upload", upload(first), nil)
-	want("one that does not", admin.MarkAttachments(ctx, stranger, false), engine.ErrInvalid)
-	want("its check", admin.CheckAttachments(ctx, stranger), engine.ErrInvalid)
-	want("its upload", upload(stranger), engine.ErrUnavailable)
+	want("one that does not", admin.MarkAttachments(ctx, stranger, false), errs.ErrInvalid)
+	want("its check", admin.CheckAttachments(ctx, stranger), errs.ErrInvalid)
+	want("its upload", upload(stranger), errs.ErrUnavailable)
 
 	want("replacing", admin.MarkAttachments(ctx, stranger, true), nil)
 	want("its upload", upload(stranger), nil)
-	want("the old place", admin.MarkAttachments(ctx, open(st, shared), false), engine.ErrInvalid)
-	want("an upload there", upload(first), engine.ErrUnavailable)
-	want("a check there", admin.CheckAttachments(ctx, first), engine.ErrInvalid)
+	want("the old place", admin.MarkAttachments(ctx, open(st, shared), false), errs.ErrInvalid)
+	want("an upload there", upload(first), errs.ErrUnavailable)
+	want("a check there", admin.CheckAttachments(ctx, first), errs.ErrInvalid)
 
 	copied := memory.New(memory.Config{})
 	_, err := backup.Write(ctx, first, copied, backup.Options{})
@@ -54,13 +55,13 @@ func TestEnginesFindOutThatTheirAttachmentsDiffer(t *testing.T) {
 	for range 200 {
 		st := memory.New(memory.Config{})
 		var started sync.WaitGroup
-		var errs [2]error
-		for i := range errs {
+		var results [2]error
+		for i := range results {
 			eng := open(st, &memory.Attachments{})
-			started.Go(func() { errs[i] = admin.MarkAttachments(ctx, eng, false) })
+			started.Go(func() { results[i] = admin.MarkAttachments(ctx, eng, false) })
 		}
 		started.Wait()
-		want("two at once", errors.Join(errs[:]...), engine.ErrInvalid)
+		want("two at once", errors.Join(results[:]...), errs.ErrInvalid)
 	}
 }
 
@@ -90,7 +91,7 @@ func TestAFailedReplacementOfTheMarkLeavesAMark(t *testing.T) {
 	if err := mark(unreadable{&memory.Attachments{}}, true); err == nil {
 		t.Error("the failure is not reported")
 	}
-	if err := mark(&memory.Attachments{}, false); !errors.Is(err, engine.ErrInvalid) {
+	if err := mark(&memory.Attachments{}, false); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("any other folder: %v", err)
 	}
 }

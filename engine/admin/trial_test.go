@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
@@ -73,7 +74,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	}
 	draft.Text = []byte(strings.Replace(string(draft.Text), "owner: signer", "owner: nowhere", 1))
 	_, err = admin.For(c.Client).Trial(t.Context(), memory.New(memory.Config{Virtual: true}), draft)
-	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "nowhere") {
 		t.Error("a faulty draft:", err)
 	}
 }

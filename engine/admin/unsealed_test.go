@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -157,7 +157,7 @@ func TestAForgedNameDoesNotReachTheDistrictFile(t *testing.T) {
 	value, err := kv.Name.Bytes(t.Context(), c.Store, "ward", "binh")
 	Must(t, err)
 	Must(t, kv.Name.PutBytes(t.Context(), c.Store, "ward", "binh", bytes.ReplaceAll(value, []byte("binh@ward"), []byte("thief@ward"))))
-	if _, err := admin.For(c.Client).DistrictFile(t.Context()); !errors.Is(err, engine.ErrConflict) {
+	if _, err := admin.For(c.Client).DistrictFile(t.Context()); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("the export gives %v", err)
 	}
 	c.Load(honest)

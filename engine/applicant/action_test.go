@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func TestSupplementMustBeComplete(t *testing.T) {
@@ -71,7 +72,7 @@ func TestOnlyALoginWithdraws(t *testing.T) {
 	owner := w.file(w.application(w.login("ann"), "town"), false)
 	withdraw := owner.action("withdraw")
 
-	w.wantError("a receipt", errOf(w.holder(owner.number).try(withdraw, nil)), engine.ErrNotFound)
+	w.wantError("a receipt", errOf(w.holder(owner.number).try(withdraw, nil)), errs.ErrNotFound)
 	w.want("the login", owner.do(withdraw, nil).Outcome, "withdrawn")
 	w.want("its retry", owner.do(withdraw, nil).Outcome, "withdrawn")
 	w.want("the papers", owner.papers(), "stop_notice")
@@ -86,7 +87,7 @@ func TestActionIDIsBaseAndIdempotencyKey(t *testing.T) {
 		v.want("asks after a take-back", len(v.seen().Asks), 0)
 		v.office("query", input{"reason": marker})
 		v.wantError("for a request that has changed",
-			errOf(v.try(ofTakenBack, input{"reason": "No"})), engine.ErrConflict)
+			errOf(v.try(ofTakenBack, input{"reason": "No"})), errs.ErrConflict)
 
 		object, agree := v.action("object"), v.action("agree")
 		v.want("bad input",
@@ -98,11 +99,11 @@ func TestActionIDIsBaseAndIdempotencyKey(t *testing.T) {
 		v.office("query", nil)
 		entries := v.entries(v.number)
 		v.want("a late retry", v.do(object, input{"reason": "No"}).Status, applicant.Waiting)
-		v.wantError("other input", errOf(v.try(object, input{"reason": "Never"})), engine.ErrConflict)
-		v.wantError("no input", errOf(v.try(object, nil)), engine.ErrConflict)
-		v.wantError("the other answer", errOf(v.try(agree, nil)), engine.ErrConflict)
+		v.wantError("other input", errOf(v.try(object, input{"reason": "Never"})), errs.ErrConflict)
+		v.wantError("no input", errOf(v.try(object, nil)), errs.ErrConflict)
+		v.wantError("the other answer", errOf(v.try(agree, nil)), errs.ErrConflict)
 		for _, invented := range []string{"", "agree", "note", "0123456789abcdef-0123456789abcdef"} {
-			v.wantError("an invented id", errOf(v.try(invented, nil)), engine.ErrNotFound)
+			v.wantError("an invented id", errOf(v.try(invented, nil)), errs.ErrNotFound)
 		}
 		v.want("entries", v.entries(v.number), entries)
 	})
@@ -115,7 +116,7 @@ func TestAnswerAfterTheWaitHasLapsed(t *testing.T) {
 		supplied, plan := v.action("supplied"), v.scan(v.client)
 
 		v.wait(12 * 24 * time.Hour)
-		v.wantError("too late", errOf(v.try(supplied, input{"plan": plan})), engine.ErrConflict)
+		v.wantError("too late", errOf(v.try(supplied, input{"plan": plan})), errs.ErrConflict)
 		v.want("the outcome", v.seen().Outcome, "lapsed")
 	})
 }
@@ -168,7 +169,7 @@ func TestReplacedChildAsksNothing(t *testing.T) {
 		v.office("go_on", nil)
 		v.office("consult", nil)
 		v.want("asks", len(v.seen().Asks), 0)
-		v.wantError("the old answer", errOf(v.try(agree, nil)), engine.ErrConflict)
+		v.wantError("the old answer", errOf(v.try(agree, nil)), errs.ErrConflict)
 	})
 }
 
@@ -186,7 +187,7 @@ func TestRequestToAnotherOfficeShowsNothing(t *testing.T) {
 		list, err := v.client.Cases(t.Context())
 		v.ok(err)
 		v.want("missing", list.Missing, "[]")
-		v.wantError("a stranger", errOf(v.login("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
+		v.wantError("a stranger", errOf(v.login("bob").Case(t.Context(), v.number)), errs.ErrNotFound)
 	})
 }
 
@@ -201,8 +202,8 @@ func TestUnreachableChild(t *testing.T) {
 		seen, err := v.client.Case(t.Context(), v.number)
 		v.ok(err)
 		v.want("the case", []any{seen.Incomplete, len(seen.Asks)}, "[true 0]")
-		v.wantError("its action", errOf(v.try(agree, nil)), engine.ErrUnavailable)
-		v.wantError("its paper", errOf(v.client.File(t.Context(), v.number, paper)), engine.ErrUnavailable)
+		v.wantError("its action", errOf(v.try(agree, nil)), errs.ErrUnavailable)
+		v.wantError("its paper", errOf(v.client.File(t.Context(), v.number, paper)), errs.ErrUnavailable)
 	})
 }
 
@@ -213,7 +214,7 @@ func TestUpload(t *testing.T) {
 		}
 		v.accept()
 		if v.isReceipt {
-			v.wantError("while no action takes a file", errOf(upload("a.pdf", "%PDF-1.7")), engine.ErrDenied)
+			v.wantError("while no action takes a file", errOf(upload("a.pdf", "%PDF-1.7")), errs.ErrDenied)
 		}
 
 		v.office("request", input{"reason": "Where?", "lacks": "plan"})
@@ -221,7 +222,7 @@ func TestUpload(t *testing.T) {
 		v.ok(err)
 		v.want("a PDF", []any{uploaded.Name, uploaded.Type, uploaded.Size}, "[plan.exe.pdf application/pdf 8]")
 		for _, name := range []string{"plan.pdf", "plan.docx"} {
-			v.wantError("a disguised "+name, errOf(upload(name, "<script>")), engine.ErrInvalid)
+			v.wantError("a disguised "+name, errOf(upload(name, "<script>")), errs.ErrInvalid)
 		}
 
 		strangers := input{"plan": v.scan(v.login("bob"))}
@@ -237,7 +238,7 @@ func TestRefusalNamesNobodyOfTheOffice(t *testing.T) {
 
 		// Tom's name has the marker, and so would show in an error that explains why he cannot get the case.
 		for _, answers := range []input{{"officer": "tom"}, {"officer": "tom", "remark": "x"}, {"unit": "county:hq"}} {
-			v.wantError("an input of the office", errOf(v.try(agree, answers)), engine.ErrRefused)
+			v.wantError("an input of the office", errOf(v.try(agree, answers)), errs.ErrRefused)
 		}
 	})
 }
@@ -246,7 +247,7 @@ func TestRefusedUploadTakesNoSpace(t *testing.T) {
 	w := newWorld(t)
 	ann := w.login("ann")
 	for range 513 { // one more than the number of files that the quota allows
-		w.wantError("a script", errOf(ann.Upload(t.Context(), "", strings.NewReader("<script>"))), engine.ErrInvalid)
+		w.wantError("a script", errOf(ann.Upload(t.Context(), "", strings.NewReader("<script>"))), errs.ErrInvalid)
 	}
 
 	stored, err := w.files.Unattached(t.Context(), time.Now().Add(time.Hour))
@@ -300,7 +301,7 @@ func TestConfidentialChildShowsNothing(t *testing.T) {
 		own, err := child.client.Case(t.Context(), child.number)
 		v.ok(err)
 		agree := own.Asks[0].Actions[0].ID
-		v.wantError("its action", errOf(v.try(agree, nil)), engine.ErrNotFound)
+		v.wantError("its action", errOf(v.try(agree, nil)), errs.ErrNotFound)
 
 		v.ok(errOf(child.client.Do(t.Context(), child.number, agree, nil)))
 		v.act("sam", v.child("west"), "finish", input{"signed": v.pdf(marker)})

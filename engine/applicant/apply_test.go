@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -39,12 +40,12 @@ func TestOffers(t *testing.T) {
 	w.want("an offer of the desk has a form", atDesk.Form != nil, false)
 
 	for _, name := range []string{"chore", "report", "licence--police", "survey", "nothing"} {
-		w.wantError(name, errOf(anybody.Offer(ctx, "town", name)), engine.ErrNotFound)
+		w.wantError(name, errOf(anybody.Offer(ctx, "town", name)), errs.ErrNotFound)
 		application := applicant.Application{District: "town", Procedure: name}
-		w.wantError("applying for "+name, errOf(w.login("ann").Apply(ctx, application)), engine.ErrNotFound)
+		w.wantError("applying for "+name, errOf(w.login("ann").Apply(ctx, application)), errs.ErrNotFound)
 	}
 	for _, district := range []string{"county", "nowhere", ""} {
-		w.wantError("the offers of "+district, errOf(anybody.Offers(ctx, district)), engine.ErrNotFound)
+		w.wantError("the offers of "+district, errOf(anybody.Offers(ctx, district)), errs.ErrNotFound)
 	}
 
 	// The county runs only children, and this service deals with none of the town's online procedures.
@@ -64,15 +65,15 @@ func TestWhoMayApply(t *testing.T) {
 
 	worker := applicant.WithLogin(w.city.Engine, &view.Service{Name: "portal", Tasks: []string{"payment"}}, "ann")
 	for name, client := range map[string]*applicant.Client{"no id": w.login(""), "a worker": worker} {
-		w.wantError(name+" applies", errOf(client.Apply(ctx, application)), engine.ErrDenied)
-		w.wantError(name+" lists", errOf(client.Cases(ctx)), engine.ErrDenied)
-		w.wantError(name+" reads", errOf(client.Case(ctx, holder.number)), engine.ErrDenied)
-		w.wantError(name+" uploads", errOf(client.Upload(ctx, "", strings.NewReader("%PDF-1.7"))), engine.ErrDenied)
+		w.wantError(name+" applies", errOf(client.Apply(ctx, application)), errs.ErrDenied)
+		w.wantError(name+" lists", errOf(client.Cases(ctx)), errs.ErrDenied)
+		w.wantError(name+" reads", errOf(client.Case(ctx, holder.number)), errs.ErrDenied)
+		w.wantError(name+" uploads", errOf(client.Upload(ctx, "", strings.NewReader("%PDF-1.7"))), errs.ErrDenied)
 	}
-	w.wantError("a receipt applies", errOf(holder.client.Apply(ctx, application)), engine.ErrDenied)
+	w.wantError("a receipt applies", errOf(holder.client.Apply(ctx, application)), errs.ErrDenied)
 
 	atDesk := applicant.Application{District: "town", Procedure: "copy"}
-	w.wantError("an offer of the desk", errOf(w.login("ann").Apply(ctx, atDesk)), engine.ErrDenied)
+	w.wantError("an offer of the desk", errOf(w.login("ann").Apply(ctx, atDesk)), errs.ErrDenied)
 }
 
 func TestApplyListsEveryBadInput(t *testing.T) {
@@ -81,7 +82,7 @@ func TestApplyListsEveryBadInput(t *testing.T) {
 	application := applicant.Application{District: "town", Procedure: "licence", Input: answers}
 
 	err := errOf(w.login("ann").Apply(t.Context(), application))
-	w.wantError("the refusal", err, engine.ErrRefused)
+	w.wantError("the refusal", err, errs.ErrRefused)
 	w.want("its fields", slices.Sorted(slices.Values(badFields(err))),
 		"[fee_paid:not_accepted form:missing name:missing stalls:invalid]")
 }
@@ -141,7 +142,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 			w.ok(err)
 			w.want("a retry",
 				[]any{again.Number, again.Key, again.Status}, []any{first.number, test.key, applicant.InProgress})
-			w.wantError("other content", errOf(ann.Apply(t.Context(), by(ann))), engine.ErrConflict)
+			w.wantError("other content", errOf(ann.Apply(t.Context(), by(ann))), errs.ErrConflict)
 
 			// A key is the district's, whereas an id is each applicant's own.
 			otherPortal := &view.Service{Name: "other", ForApplicants: true}
@@ -149,7 +150,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 			for _, stranger := range []*applicant.Client{w.login("bob"), otherAnn} {
 				theirs, err := stranger.Apply(t.Context(), by(stranger))
 				if test.key != "" {
-					w.wantError("a stranger with her key", err, engine.ErrConflict)
+					w.wantError("a stranger with her key", err, errs.ErrConflict)
 					w.want("the advice is for officers", strings.Contains(fmt.Sprint(err), "that case"), false)
 				} else {
 					w.ok(err)

@@ -13,7 +13,7 @@
 // [Client.Apply] and [Client.Do]. What a child case needs from the applicant is shown as if their own case needed it.
 //
 // Responses and errors contain no internal note, value or file of the office, and nothing of other people's cases, so
-// they can be shown whole. A case, action or paper that is not the caller's is engine.ErrNotFound, exactly like one
+// they can be shown whole. A case, action or paper that is not the caller's is errs.ErrNotFound, exactly like one
 // that does not exist.
 //
 // The guide is cmd/motcua/docs/portal.md.

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -56,7 +57,7 @@ func TestStrangersFindNothing(t *testing.T) {
 	ctx := t.Context()
 	for name, stranger := range strangers {
 		unknown := errOf(stranger.Case(ctx, "town-260302-0099"))
-		w.wantError(name, unknown, engine.ErrNotFound)
+		w.wantError(name, unknown, errs.ErrNotFound)
 		for _, ref := range []string{v.number, "order-1"} {
 			w.want(name+" reads", errOf(stranger.Case(ctx, ref)), unknown)
 			w.want(name+" acts", errOf(stranger.Do(ctx, ref, agree, nil)), unknown)
@@ -68,9 +69,9 @@ func TestStrangersFindNothing(t *testing.T) {
 
 	// A case of their own is no way in either.
 	bob := w.login("bob")
-	w.wantError("her action", errOf(bob.Do(ctx, bobs.Number, agree, nil)), engine.ErrNotFound)
-	w.wantError("her slip", errOf(bob.Slip(ctx, bobs.Number, slip)), engine.ErrNotFound)
-	w.wantError("her file", errOf(bob.File(ctx, bobs.Number, file)), engine.ErrNotFound)
+	w.wantError("her action", errOf(bob.Do(ctx, bobs.Number, agree, nil)), errs.ErrNotFound)
+	w.wantError("her slip", errOf(bob.Slip(ctx, bobs.Number, slip)), errs.ErrNotFound)
+	w.wantError("her file", errOf(bob.File(ctx, bobs.Number, file)), errs.ErrNotFound)
 
 	byKey, err := v.client.Case(ctx, "order-1")
 	w.ok(err)
@@ -83,7 +84,7 @@ func TestLoginOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 	opening := engine.Opening{Procedure: "copy", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	atDesk, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
 	w.ok(err)
-	w.wantError("a case from the desk", errOf(w.login("ann").Case(t.Context(), atDesk.Number)), engine.ErrNotFound)
+	w.wantError("a case from the desk", errOf(w.login("ann").Case(t.Context(), atDesk.Number)), errs.ErrNotFound)
 	w.want("its receipt", w.holder(atDesk.Number).seen().Status, applicant.InProgress)
 
 	v := w.file(w.application(w.login("ann"), "town"), false)
@@ -92,12 +93,12 @@ func TestLoginOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 	child, err := w.city.Operator().Case(t.Context(), v.child("east"))
 	w.ok(err)
 	everywhere := applicant.WithLogin(w.city.Engine, &view.Service{Name: "portal", ForApplicants: true}, "ann")
-	w.wantError("her own child case", errOf(everywhere.Case(t.Context(), child.Number)), engine.ErrNotFound)
+	w.wantError("her own child case", errOf(everywhere.Case(t.Context(), child.Number)), errs.ErrNotFound)
 	w.want("her list", w.numbers(everywhere), []string{v.number})
 
 	holder := w.holder(v.number)
 	v.office(engine.Erase, input{"field": engine.ActorApplicant, "reason": marker})
-	w.wantError("after her id was erased", errOf(v.client.Case(t.Context(), v.number)), engine.ErrNotFound)
+	w.wantError("after her id was erased", errOf(v.client.Case(t.Context(), v.number)), errs.ErrNotFound)
 	w.want("her receipt still opens it", holder.seen().Status, applicant.InProgress)
 }
 
@@ -106,7 +107,7 @@ func TestWrongReceipt(t *testing.T) {
 	seen := w.file(w.application(w.login("ann"), "town"), false).seen()
 
 	wrongCode := errOf(applicant.WithReceipt(t.Context(), w.city.Engine, seen.Number, "BCDFGHJK"))
-	w.wantError("a wrong code", wrongCode, engine.ErrUnauthenticated)
+	w.wantError("a wrong code", wrongCode, errs.ErrUnauthenticated)
 	w.want("a wrong number",
 		errOf(applicant.WithReceipt(t.Context(), w.city.Engine, "town-260302-0099", seen.Code)), wrongCode)
 	w.ok(errOf(applicant.WithReceipt(t.Context(), w.city.Engine, seen.Number, strings.ToLower(seen.Code))))
@@ -138,13 +139,13 @@ func TestCasesAcrossDistricts(t *testing.T) {
 	}
 	first, second := apply("town"), apply("village")
 	w.want("the list", w.numbers(ann), []string{second.number, first.number})
-	w.wantError("a key that she used twice", errOf(ann.Case(t.Context(), "order-1")), engine.ErrInvalid)
+	w.wantError("a key that she used twice", errOf(ann.Case(t.Context(), "order-1")), errs.ErrInvalid)
 
 	w.store.Inject(down("village"))
 	list, err := ann.Cases(t.Context())
 	w.ok(err)
 	w.want("without the village", []any{len(list.Cases), list.Missing}, "[1 [{village Darrington}]]")
-	w.wantError("her case there", errOf(ann.Case(t.Context(), second.number)), engine.ErrUnavailable)
+	w.wantError("her case there", errOf(ann.Case(t.Context(), second.number)), errs.ErrUnavailable)
 	w.ok(errOf(ann.Case(t.Context(), first.number)))
 }
 
@@ -164,9 +165,9 @@ func TestMergedDistrict(t *testing.T) {
 		districts, err := ann.Districts(t.Context())
 		v.ok(err)
 		v.want("the districts", districts.Districts, "[{city Felpersham shire false}]")
-		v.wantError("the offers of the old one", errOf(ann.Offers(t.Context(), "town")), engine.ErrNotFound)
+		v.wantError("the offers of the old one", errOf(ann.Offers(t.Context(), "town")), errs.ErrNotFound)
 		v.wantError("an application to it",
-			errOf(ann.Apply(t.Context(), v.application(ann, "town"))), engine.ErrRefused)
+			errOf(ann.Apply(t.Context(), v.application(ann, "town"))), errs.ErrRefused)
 	})
 }
 
@@ -186,8 +187,8 @@ func TestRestoreLosesAnAction(t *testing.T) {
 		}
 		v.office("show", input{"draft": v.pdf("other")})
 
-		v.wantError("the lost action", errOf(v.try(agree, nil)), engine.ErrConflict)
-		v.wantError("the lost paper", errOf(v.client.File(t.Context(), v.number, lost)), engine.ErrNotFound)
+		v.wantError("the lost action", errOf(v.try(agree, nil)), errs.ErrConflict)
+		v.wantError("the lost paper", errOf(v.client.File(t.Context(), v.number, lost)), errs.ErrNotFound)
 		v.want("the new action", v.do(v.action("agree"), nil).Status, applicant.InProgress)
 	})
 }
@@ -197,7 +198,7 @@ func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
 	v := w.file(w.application(w.login("ann"), "town"), false)
 
 	w.reads.Reset()
-	w.wantError("a stranger", errOf(w.login("bob").Case(t.Context(), v.number)), engine.ErrNotFound)
+	w.wantError("a stranger", errOf(w.login("bob").Case(t.Context(), v.number)), errs.ErrNotFound)
 	w.want("the log after a stranger's attempt", w.reads.String(), "")
 
 	v.seen()
@@ -227,5 +228,5 @@ func TestAKeyIsNotTheNumberOfAReceipt(t *testing.T) {
 	w.ok(err)
 
 	err = errOf(applicant.WithReceipt(t.Context(), w.city.Engine, "order-1", filed.Code))
-	w.wantError("the key with the right code", err, engine.ErrUnauthenticated)
+	w.wantError("the key with the right code", err, errs.ErrUnauthenticated)
 }

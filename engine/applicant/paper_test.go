@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func TestResultIsDeliveredOnline(t *testing.T) {
@@ -21,8 +22,8 @@ func TestResultIsDeliveredOnline(t *testing.T) {
 		second, receipt := seen.Papers[1], seen.Papers[2]
 		v.want("a file",
 			[]string{second.Kind, second.Document, second.Title}, "[file signed Signed licence (file 2 of 2) – Market licence]")
-		v.wantError("a file as a slip", errOf(v.client.Slip(t.Context(), v.number, second.ID)), engine.ErrNotFound)
-		v.wantError("a slip as a file", errOf(v.client.File(t.Context(), v.number, receipt.ID)), engine.ErrNotFound)
+		v.wantError("a file as a slip", errOf(v.client.Slip(t.Context(), v.number, second.ID)), errs.ErrNotFound)
+		v.wantError("a slip as a file", errOf(v.client.File(t.Context(), v.number, receipt.ID)), errs.ErrNotFound)
 
 		v.want("downloading records nothing", []any{v.entries(v.number), seen.Status}, []any{entries, applicant.Ready})
 		v.office("give", nil)
@@ -47,7 +48,7 @@ func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
 		w.want("the receipt's papers", holder.papers(), "draft, receipt")
 		result := owner.seen().Papers[0].ID
 		w.wantError("the result by its id",
-			errOf(holder.client.File(t.Context(), owner.number, result)), engine.ErrNotFound)
+			errOf(holder.client.File(t.Context(), owner.number, result)), errs.ErrNotFound)
 	}
 }
 
@@ -71,7 +72,7 @@ func TestPapersThatNoLongerStand(t *testing.T) {
 
 				v.office(test.undo, test.answers)
 				v.want("the papers", v.papers(), "draft, receipt")
-				v.wantError("the old link", errOf(v.client.File(t.Context(), v.number, result)), engine.ErrNotFound)
+				v.wantError("the old link", errOf(v.client.File(t.Context(), v.number, result)), errs.ErrNotFound)
 			})
 		})
 	}
@@ -86,7 +87,7 @@ func TestAMissingFileIsLogged(t *testing.T) {
 	w.files = new(memory.Attachments) // as after a restore without them
 	w.connect(w.store)
 	err := errOf(w.login("ann").File(t.Context(), v.number, v.seen().Papers[0].ID))
-	w.wantError("the result", err, engine.ErrNotFound)
+	w.wantError("the result", err, errs.ErrNotFound)
 	w.want("the applicant is told why", strings.Contains(err.Error(), "is not available"), true)
 	w.want("the operator is told", strings.Contains(w.log.String(), "the file of a document is missing"), true)
 }
@@ -189,7 +190,7 @@ func TestConfidentialCase(t *testing.T) {
 	opening := engine.Opening{Procedure: "report", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	opened, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
 	w.ok(err)
-	w.wantError("a login", errOf(w.login("ann").Case(t.Context(), opened.Number)), engine.ErrNotFound)
+	w.wantError("a login", errOf(w.login("ann").Case(t.Context(), opened.Number)), errs.ErrNotFound)
 
 	v := w.holder(opened.Number)
 	v.office("request", input{"reason": marker, "lacks": "proof", "items": marker + " diary"})

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -40,7 +41,7 @@ func TestOnlyOneOfTwoSimultaneousReplacementsGetsTheReceipt(t *testing.T) {
 	own := j.printed()
 	j.want("what the receipt of the later one opens", j.lookUp(own.Number, own.Code).Number, rival.Number)
 	_, err = j.byReceipt().client.Case(t.Context(), rival.Number)
-	j.wantError("the later one with the first receipt", err, engine.ErrNotFound)
+	j.wantError("the later one with the first receipt", err, errs.ErrNotFound)
 	j.city.CheckAudit()
 }
 

@@ -43,7 +43,7 @@ type ClientOptions struct {
 // meanwhile, because the audit stops where the logs ended when it began. It takes as long as replaying every entry.
 // It checks confidential cases for every caller, but counts them only for an auditor.
 //
-// It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if ref names no case that the caller may see.
+// It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if ref names no case that the caller may see.
 func (c Client) Audit(ctx context.Context, ref string, options ClientOptions) (doc CaseAudit, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -131,7 +131,7 @@ type Options struct {
 //
 // That proves that the store agrees with itself. Only Options.Seals can show that the history was not rewritten.
 //
-// Replay has no caller, and checks no right. It returns [engine.ErrInvalid] if the seals cannot be read. Any other
+// Replay has no caller, and checks no right. It returns [errs.ErrInvalid] if the seals cannot be read. Any other
 // error reports a failure of the store, never a discrepancy.
 func Replay(ctx context.Context, db store.Store, options Options) (view.Audit, error) {
 	// A nil archive must stay nil, because that is what makes the audit skip the seals.

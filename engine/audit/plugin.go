@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
@@ -98,7 +99,7 @@ func (w *worker) run(ctx context.Context, audited scope) error {
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case errors.Is(err, store.ErrUnavailable), errors.Is(err, engine.ErrUnavailable):
+	case errors.Is(err, store.ErrUnavailable), errors.Is(err, errs.ErrUnavailable):
 		return err
 	case err != nil:
 		w.Config.Log.ErrorContext(ctx, "an audit could not be completed", "district", audited.District, "error", err)

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
@@ -68,7 +69,7 @@ func wantJob(t *testing.T, c *engine.Client, state audit.AuditState, done, total
 func wantNoJob(t *testing.T, c *engine.Client) {
 	t.Helper()
 	job, err := audit.For(c).Latest(t.Context())
-	if !errors.Is(err, engine.ErrNotFound) {
+	if !errors.Is(err, errs.ErrNotFound) {
 		t.Fatalf("got %+v, %v, want no audit", job, err)
 	}
 }
@@ -100,7 +101,7 @@ func TestASecondNodeTakesOverAnAuditOnlyIfTheFirstDies(t *testing.T) {
 func TestAnOutageDelaysAnAuditAndAPanicFailsIt(t *testing.T) {
 	l := &link{Store: requestedAudit(t).Store, onRead: func(context.Context) error { return store.ErrUnavailable }}
 	c := auditingNode(t, l)
-	if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
+	if err := c.RunOnce(t.Context()); !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatal(err)
 	}
 	wantJob(t, c.Client, audit.AuditRunning, 0, 2)

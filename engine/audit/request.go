@@ -5,7 +5,6 @@ import (
 	"maps"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -44,7 +43,7 @@ const (
 // [Client.Audit], and [Client.Latest] reports on it. While the audit that Latest reports to this caller is queued or
 // running, Request returns that one.
 //
-// It needs the right [auth.OpAudit]. It returns [engine.ErrInvalid] if the engine lacks the [Plugin].
+// It needs the right [auth.OpAudit]. It returns [errs.ErrInvalid] if the engine lacks the [Plugin].
 func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	// The request queues a job and adds nothing to a log or register, so it need not wait for a trusted system clock.
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
@@ -57,7 +56,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	}
 	// Without the plugin, this engine would leave the job in the queue.
 	if !call.Hooks.RunsAudits() {
-		return AuditJob{}, errs.New(engine.ErrInvalid, "this server runs no audits in the background")
+		return AuditJob{}, errs.New(errs.ErrInvalid, "this server runs no audits in the background")
 	}
 
 	queued, found, err := readJob(ctx, call.Districts, kv.AuditQueue, scope)
@@ -88,7 +87,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 // of auditors tell of confidential cases, so auditors share one latest audit, and all other callers share another.
 // The stored result is a convenience, not evidence: no seal covers it.
 //
-// It needs the right [auth.OpAudit]. It returns [engine.ErrNotFound] if no audit has been requested since the
+// It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if no audit has been requested since the
 // district was last restored or merged.
 func (c Client) Latest(ctx context.Context) (AuditJob, error) {
 	ctx, call, err := c.begin(ctx, core.Present)
@@ -110,7 +109,7 @@ func (c Client) Latest(ctx context.Context) (AuditJob, error) {
 			return job.AuditJob, nil
 		}
 	}
-	return AuditJob{}, errs.New(engine.ErrNotFound, "no audit of this district has been requested")
+	return AuditJob{}, errs.New(errs.ErrNotFound, "no audit of this district has been requested")
 }
 
 // scope says which district is audited, and for whom.

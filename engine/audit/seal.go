@@ -71,7 +71,7 @@ func (s *Sealer) Logs(ctx context.Context) (SealedLogs, error) {
 // extends what was sealed. For an audit copy, Seal returns the seal that the original store made for the copy.
 //
 // Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, it need not read the whole
-// log. It returns [engine.ErrNotFound] if the district is unknown.
+// log. It returns [errs.ErrNotFound] if the district is unknown.
 func (s *Sealer) Seal(ctx context.Context, district string, since SealSizes) (Seal, error) {
 	// Wait for the slot, which keeps anonymous callers from occupying every processor. Unlike a mutex, it lets a caller
 	// who has given up stop waiting.

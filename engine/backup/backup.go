@@ -40,7 +40,7 @@ type Result struct {
 // writes a file that is either complete or absent.
 //
 // A damaged case is copied as it is, and named in Result.Damaged. A lost entry gets a placeholder, and a lost row is
-// rebuilt from the journal. Damage that cannot be traced to a case fails the copy with [engine.ErrCorrupt]. Either way,
+// rebuilt from the journal. Damage that cannot be traced to a case fails the copy with [errs.ErrCorrupt]. Either way,
 // the engine's background work raises the alert "damage". A case that lacks a personal value without an erasure is
 // named in Result.Damaged too, but raises no alert, because it can still be worked on.
 //
@@ -51,13 +51,13 @@ type Result struct {
 //
 // The errors of Write include
 //
-//   - [engine.ErrNotFound] if opts.District is unknown;
-//   - [engine.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
-//   - [engine.ErrInvalid] if one of the two stores has a virtual clock, and the other a real one;
-//   - [engine.ErrInvalid] for an audit copy if to is not a [store.CopyMarker];
-//   - [engine.ErrConflict] if opts.Leave is set while an open request or an undelivered answer ties the district to
+//   - [errs.ErrNotFound] if opts.District is unknown;
+//   - [errs.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
+//   - [errs.ErrInvalid] if one of the two stores has a virtual clock, and the other a real one;
+//   - [errs.ErrInvalid] for an audit copy if to is not a [store.CopyMarker];
+//   - [errs.ErrConflict] if opts.Leave is set while an open request or an undelivered answer ties the district to
 //     one that stays behind;
-//   - [engine.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
+//   - [errs.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
 //     lack a mark that admin.MarkAttachments has recorded in the store.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
 	host := core.Unwrap(e)
@@ -157,7 +157,7 @@ func checkNoExternalCases(ctx context.Context, s store.Store, district string) e
 		store.CountExternalCases(lists)).WithHint("make the backup with motcua 0.4.0, or upgrade the database first")
 }
 
-// Verify reads the backup in s, and returns [engine.ErrCorrupt] if it differs from what [Write] reported as written.
+// Verify reads the backup in s, and returns [errs.ErrCorrupt] if it differs from what [Write] reported as written.
 func Verify(ctx context.Context, s store.Store, written Result) error {
 	return copyError(storecopy.Verify(ctx, s, written.BackupResult))
 }

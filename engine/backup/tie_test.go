@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -50,21 +51,21 @@ func TestARestoreKeepsARequestWithItsCase(t *testing.T) {
 	before := backUp("")
 
 	c.MustDo(opened.Case, "consult", "an", Monday)
-	restoreEach("an undelivered request", engine.ErrConflict)
+	restoreEach("an undelivered request", errs.ErrConflict)
 	Must(t, c.RunOnce(ctx))
-	restoreEach("an open request", engine.ErrConflict)
+	restoreEach("an open request", errs.ErrConflict)
 
-	restore("the file of one district", emptyEngine(), backUp("ward"), "", engine.ErrConflict)
+	restore("the file of one district", emptyEngine(), backUp("ward"), "", errs.ErrConflict)
 
 	wardAlone := emptyStore()
 	Must(t, ErrOf(backup.Write(ctx, c.Engine, wardAlone, backup.Options{District: "ward"})))
 	waiting := AnotherNode(t, wardAlone, nil).Engine
-	restore("a request of which only the target knows", waiting, before, "police", engine.ErrConflict)
+	restore("a request of which only the target knows", waiting, before, "police", errs.ErrConflict)
 
 	request := c.Row("ward", opened.Case).Children[0].ID
 	c.AtPolice().MustDo(request, "agree", "dung", Monday.Add(time.Hour))
-	restoreEach("an undelivered answer", engine.ErrConflict)
-	restore("an undelivered answer without its case", emptyEngine(), backUp("police"), "police", engine.ErrConflict)
+	restoreEach("an undelivered answer", errs.ErrConflict)
+	restore("an undelivered answer without its case", emptyEngine(), backUp("police"), "police", errs.ErrConflict)
 
 	Must(t, c.RunOnce(ctx))
 	restoreEach("a delivered answer", nil)
@@ -75,12 +76,12 @@ func TestARestoreKeepsARequestWithItsCase(t *testing.T) {
 	for first, second := range map[string]string{"ward": "police", "police": "ward"} {
 		mixed, matching := emptyEngine(), emptyEngine()
 		restore("the first of two hours", mixed, files[first], first, nil)
-		restore("the second of two hours", mixed, files[second], second, engine.ErrConflict)
+		restore("the second of two hours", mixed, files[second], second, errs.ErrConflict)
 		restore("the first of one hour", matching, files["police"], first, nil)
 		restore("the second of one hour", matching, files["police"], second, nil)
 	}
 
 	answered := emptyEngine()
 	restore("an answer alone", answered, files["police"], "police", nil)
-	restore("an answer to a lost case", answered, beforeFiling, "ward", engine.ErrConflict)
+	restore("an answer to a lost case", answered, beforeFiling, "ward", errs.ErrConflict)
 }

@@ -3,8 +3,6 @@
 // Test an error's kind with errors.Is and one of the Err variables. To show an error to a person, use errors.As to
 // get the [Error] or [RefusedError], and call its Text method, which returns the message in Vietnamese and English.
 //
-// Package engine repeats the Err variables, so a program needs this package only for the details of an error.
-//
 // Version 1 will keep the API of this package.
 package errs
 

@@ -225,7 +225,7 @@ func TestAServingOfficerIsWarnedBeforeBeingForgotten(t *testing.T) {
 	c.IsDown = true
 	c.Load(strings.NewReplacer("binh@ward", "binh@town", "chi@ward", "chi@town").Replace(file))
 	administrator := admin.For(c.AsOfficer("ward", "an"))
-	if err := administrator.ForgetOfficer(ctx, "binh"); !errors.Is(err, engine.ErrUnavailable) {
+	if err := administrator.ForgetOfficer(ctx, "binh"); !errors.Is(err, errs.ErrUnavailable) {
 		t.Errorf("an administrator has silenced an alert: %v", err)
 	}
 	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "chi"))

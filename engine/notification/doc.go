@@ -52,6 +52,6 @@
 // # Errors
 //
 // Each method of Client names the right that it needs; [auth.Rights] says who has it. Besides the errors that it
-// lists, a method returns [engine.ErrUnauthenticated] if the caller is not known, [engine.ErrDenied] if the caller
-// lacks the right, and [engine.ErrUnavailable] if the store cannot be reached.
+// lists, a method returns [errs.ErrUnauthenticated] if the caller is not known, [errs.ErrDenied] if the caller
+// lacks the right, and [errs.ErrUnavailable] if the store cannot be reached.
 package notification

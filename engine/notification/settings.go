@@ -34,7 +34,7 @@ type NotificationSettings struct {
 // for the caller. By default an officer gets all topics, in the Language of [engine.Config].
 //
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
-// [engine.ErrNotFound] if the officer is unknown.
+// [errs.ErrNotFound] if the officer is unknown.
 func (c Client) Settings(ctx context.Context, officer string) (NotificationSettings, error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -53,7 +53,7 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 // If that address was rejected, it is tried again from now on.
 //
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
-// [engine.ErrNotFound] if the officer is unknown. It returns [engine.ErrInvalid] for a topic that is not among
+// [errs.ErrNotFound] if the officer is unknown. It returns [errs.ErrInvalid] for a topic that is not among
 // [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -47,7 +48,7 @@ func Example() {
 
 	// Alice is not the head of Bob's unit.
 	_, err := report.For(alice).WorkLog(ctx, "bob", "2026-03")
-	fmt.Println("denied:", errors.Is(err, engine.ErrDenied))
+	fmt.Println("denied:", errors.Is(err, errs.ErrDenied))
 	// Output:
 	// borough: 1 done, 1 open, 1 overdue
 	// bob completed 1 step in 2026-03

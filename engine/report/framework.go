@@ -12,7 +12,7 @@ import (
 //   - "general" is the same without Vietnamese law;
 //   - "logs" is for the event logs of other systems.
 //
-// An empty name means "standard". Any other name gives an engine.ErrNotFound. The result is shared and immutable.
+// An empty name means "standard". Any other name gives an errs.ErrNotFound. The result is shared and immutable.
 func Framework(name string) (*finding.Framework, error) {
 	f, err := shipped.Framework(name)
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -60,7 +60,7 @@ func (o *overview) readPassed(ctx context.Context) (passedCases, error) {
 	}
 
 	totals, err := o.totalsOfOthers(ctx)
-	isTheirTrouble := errors.Is(err, engine.ErrUnavailable) || errors.Is(err, engine.ErrCorrupt)
+	isTheirTrouble := errors.Is(err, errs.ErrUnavailable) || errors.Is(err, errs.ErrCorrupt)
 	if err != nil && !isTheirTrouble {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
@@ -171,10 +172,10 @@ func TestAMapRefusesWhatDoesNotExist(t *testing.T) {
 		period view.Period
 		want   error
 	}{
-		{"nothing", "", engine.ErrNotFound},
-		{"permit", "", engine.ErrNotFound}, // only another district runs it
-		{"kiosk", "2025-W53", engine.ErrInvalid},
-		{"kiosk", "2026-W12..2026-W11", engine.ErrInvalid},
+		{"nothing", "", errs.ErrNotFound},
+		{"permit", "", errs.ErrNotFound}, // only another district runs it
+		{"kiosk", "2025-W53", errs.ErrInvalid},
+		{"kiosk", "2026-W12..2026-W11", errs.ErrInvalid},
 		{"kiosk", "2020-W01", nil},
 	} {
 		if _, err := reports.Procedure(t.Context(), test.name, test.period); !errors.Is(err, test.want) {

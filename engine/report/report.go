@@ -62,7 +62,7 @@ func (r Report) HasFindings(least finding.Severity) bool {
 // Report reads the journals of the cases that are open, or were active between the start of the period's first quarter
 // and the end of the period. Without a start, or without usable summaries, it reads a district's whole log.
 //
-// It needs the right [auth.OpReport]. It returns [engine.ErrInvalid] if the period is malformed or ends before it
+// It needs the right [auth.OpReport]. It returns [errs.ErrInvalid] if the period is malformed or ends before it
 // starts, or if no district has the unit, owner and procedure that the query names.
 func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	ctx, call, err := c.begin(ctx, core.Query)

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -67,7 +68,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if known || r.Cases.Due.Within != 2 {
 		t.Errorf("before the first: %d findings, %+v", len(r.Findings), r.Cases)
 	}
-	if _, err := report.For(c.InDistrict("nowhere")).Report(t.Context(), report.ReportQuery{}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := report.For(c.InDistrict("nowhere")).Report(t.Context(), report.ReportQuery{}); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 }

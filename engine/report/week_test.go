@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -211,7 +212,7 @@ func TestBadWeeksAreRefusedAndQueuesAreForOneDistrict(t *testing.T) {
 	c, _ := threeWeeks(t)
 	for period, district := range map[view.Period]string{"2025-W53": "ward", "2026-W11..2026-W10": "ward"} {
 		_, err := report.For(c.InDistrict(district)).Overview(t.Context(), report.OverviewQuery{Period: period})
-		if !errors.Is(err, engine.ErrInvalid) {
+		if !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("%s in %q: %v", period, district, err)
 		}
 	}

@@ -60,7 +60,7 @@ type MigrationCase struct {
 	Code string `json:"code,omitempty"`
 	// Dues says in words how each running limit moves or, if none moves, what the due date remains.
 	Dues []string `json:"dues"`
-	// ResultOverdue is that of [Case].
+	// ResultOverdue reports whether the case is past the applicant's due date.
 	ResultOverdue bool `json:"-"`
 }
 

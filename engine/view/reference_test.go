@@ -156,8 +156,8 @@ func TestTheReferenceListsEveryIndicator(t *testing.T) {
 // notInJSON says, for each field of a case that its JSON omits, where a program gets the same facts.
 var notInJSON = map[string]string{
 	"Case.EarliestDueText":  "due, due_of and due_is_provisional",
-	"Case.DueRows":          "result_due, step_due, wait and clocks",
-	"Case.ResultDueText":    "result_due",
+	"Case.DueRows":          "result, step, wait and clocks",
+	"Case.ResultDueText":    "result",
 	"CaseDetail.Dues":       "the response of Client.Deadlines",
 	"CaseDetail.Timeline":   "it is a drawing of journal, clocks, children and findings",
 	"Account.Notes":         "it is a wording of late_seconds, shares and clocks",

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -27,14 +26,14 @@ func TestClassify(t *testing.T) {
 		code   string
 		status int
 	}{
-		{&errs.Error{Kind: engine.ErrUnauthenticated}, "signed_out", http.StatusUnauthorized},
-		{&errs.Error{Kind: engine.ErrDenied}, "denied", http.StatusForbidden},
+		{&errs.Error{Kind: errs.ErrUnauthenticated}, "signed_out", http.StatusUnauthorized},
+		{&errs.Error{Kind: errs.ErrDenied}, "denied", http.StatusForbidden},
 		{&errs.Error{Kind: signin.ErrTooManyAttempts}, "guessing", http.StatusTooManyRequests},
-		{fmt.Errorf("wrapped: %w", &errs.Error{Kind: engine.ErrNotFound}), "not_found", http.StatusNotFound},
-		{&errs.Error{Kind: engine.ErrConflict}, "conflict", http.StatusConflict},
-		{&errs.Error{Kind: engine.ErrInvalid}, "invalid", http.StatusUnprocessableEntity},
-		{&errs.Error{Kind: engine.ErrCorrupt}, "corrupt", http.StatusInternalServerError},
-		{&errs.Error{Kind: engine.ErrUnavailable}, "unavailable", http.StatusServiceUnavailable},
+		{fmt.Errorf("wrapped: %w", &errs.Error{Kind: errs.ErrNotFound}), "not_found", http.StatusNotFound},
+		{&errs.Error{Kind: errs.ErrConflict}, "conflict", http.StatusConflict},
+		{&errs.Error{Kind: errs.ErrInvalid}, "invalid", http.StatusUnprocessableEntity},
+		{&errs.Error{Kind: errs.ErrCorrupt}, "corrupt", http.StatusInternalServerError},
+		{&errs.Error{Kind: errs.ErrUnavailable}, "unavailable", http.StatusServiceUnavailable},
 		{&errs.RefusedError{
 			Err:    &casefile.Refusal{Code: casefile.CodeStale},
 			Detail: view.RefusalDetail{Code: casefile.CodeStale},

@@ -127,7 +127,7 @@ func backupWriteError(file string, forAudit bool, err error) error {
 	if !ok {
 		return WriteError(file, err)
 	}
-	if errors.Is(err, engine.ErrUnavailable) && engineErr.Err != nil {
+	if errors.Is(err, errs.ErrUnavailable) && engineErr.Err != nil {
 		return WriteError(file, engineErr.Err) // drops the engine's advice to resend the command
 	}
 	return err

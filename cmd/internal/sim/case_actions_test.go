@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -463,7 +464,7 @@ func (w *world) supply(s step) {
 		return
 	}
 	receipt, err := w.engine.Operator().ReceiptCode(w.ctx, c.ID)
-	if errors.Is(err, engine.ErrDenied) { // the application has moved on to another case
+	if errors.Is(err, errs.ErrDenied) { // the application has moved on to another case
 		return
 	}
 	w.check(err)
@@ -574,7 +575,7 @@ func (w *world) sendBatch(s step) {
 	who.Channel = auth.SignedIn
 	w.reseed("batch")
 	results, err := w.engine.As(who).DoEach(w.ctx, batch)
-	if errors.Is(err, engine.ErrNotFound) { // the officer may not see one of the cases
+	if errors.Is(err, errs.ErrNotFound) { // the officer may not see one of the cases
 		return
 	}
 	if w.check(err); len(results) != len(labels) {

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -323,7 +324,7 @@ func (w *world) migrate(s step) {
 // trial tries a draft in a copy of ward A: a case is opened, refused and left there for a day. Nobody outside may notice.
 func (w *world) trial(step) {
 	trial, err := admin.For(w.engine.Operator().InDistrict(wardA)).Trial(w.ctx, memory.New(memory.Config{Virtual: true}), w.procedureFile("permit", 4))
-	if errors.Is(err, engine.ErrInvalid) { // the ward has nobody for a role
+	if errors.Is(err, errs.ErrInvalid) { // the ward has nobody for a role
 		return
 	}
 	w.check(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -61,13 +62,13 @@ func (w *world) sendEmbedded(wr *write) response {
 		!slices.Contains([]string{engine.Resume, engine.Confirm, engine.Decline}, sent.Event)
 	isNew, added := err == nil && !result.Replayed, w.programRows()-rowsBefore
 	switch {
-	case errors.Is(err, engine.ErrUnavailable), errors.Is(err, engine.ErrCorrupt):
+	case errors.Is(err, errs.ErrUnavailable), errors.Is(err, errs.ErrCorrupt):
 		w.fail("the program's engine fails: %v", err)
 	case isNew && added != 1, !isNew && added != 0:
 		w.fail("%q adds %d rows of the program, and its error is %v", wr.step, added, err)
 	case isNew && (isOff || wr.step.has("fail")):
 		w.fail("%q is accepted", wr.step)
-	case wr.first != nil && w.survives(wr.first.index) && errors.Is(err, engine.ErrRefused):
+	case wr.first != nil && w.survives(wr.first.index) && errors.Is(err, errs.ErrRefused):
 		w.fail("the repeat of %q is refused: %v", wr.step, err)
 	}
 	if isOff || wr.step.has("fail") {

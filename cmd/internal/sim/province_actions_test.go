@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -163,7 +164,7 @@ func (p *province) load(by *engine.Client, district string, on calendar.Date, ed
 func (p *province) editing(district string, edit func(mapping)) func() error {
 	return func() error {
 		err := p.load(p.administrator(), district, 0, edit)
-		if errors.Is(err, engine.ErrConflict) { // the district has caught up since the export, and a new one is asked for
+		if errors.Is(err, errs.ErrConflict) { // the district has caught up since the export, and a new one is asked for
 			return p.load(p.administrator(), district, 0, edit)
 		}
 		return err
@@ -208,7 +209,7 @@ func (p *province) adopt(s step) {
 		isMeant := p.model.isMember(name) && !p.isDown(name) && (len(wards) == 0 || slices.Contains(wards, name))
 		return isMeant && p.model.running(p.model.wards[name], from) <= s.number("version")
 	}
-	if errors.Is(err, engine.ErrInvalid) && !slices.ContainsFunc(p.model.liveWards(), wouldRun) {
+	if errors.Is(err, errs.ErrInvalid) && !slices.ContainsFunc(p.model.liveWards(), wouldRun) {
 		return // higher versions hide it everywhere
 	}
 	p.check(err)
@@ -217,7 +218,7 @@ func (p *province) adopt(s step) {
 
 func (p *province) withdraw(s step) {
 	on, until := p.schedule(s)
-	if err := p.sendAdoption(s, admin.Adoption{Withdraw: true, On: on}); !errors.Is(err, engine.ErrNotFound) {
+	if err := p.sendAdoption(s, admin.Adoption{Withdraw: true, On: on}); !errors.Is(err, errs.ErrNotFound) {
 		p.check(err)
 	}
 	p.model.withdraw(s.number("version"), until, p.now)
@@ -346,7 +347,7 @@ func (p *province) join(s step) {
 			return admin.For(p.engine.Operator()).Join(p.ctx, joining)
 		})
 	})
-	if errors.Is(err, engine.ErrInvalid) && strings.Contains(err.Error(), "cannot join") {
+	if errors.Is(err, errs.ErrInvalid) && strings.Contains(err.Error(), "cannot join") {
 		return
 	}
 	p.check(err)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -54,7 +54,7 @@ func checkWallOf(w *world, ward *view.District) {
 		if tookIn || len(desks) == 0 || c.District == ward.District || slices.Contains(ward.Continues, c.District) {
 			continue
 		}
-		if _, err := w.engine.As(identityOf(desks[0])).Case(w.ctx, c.ID); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := w.engine.As(identityOf(desks[0])).Case(w.ctx, c.ID); !errors.Is(err, errs.ErrNotFound) {
 			w.fail("%s asks for case %s of %s, and gets %v", desks[0], label, c.District, err)
 		}
 	}

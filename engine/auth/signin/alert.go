@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
@@ -123,7 +123,7 @@ func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) b
 	}
 	// A token that has lost its holder, or that checkToken finds invalid, needs no successor. Any other error of
 	// checkToken, such as that the district awaits approval, may be temporary, so the alert stays.
-	if !token.hasHolder(roster) || errors.Is(a.checkToken(ctx, token), engine.ErrUnauthenticated) {
+	if !token.hasHolder(roster) || errors.Is(a.checkToken(ctx, token), errs.ErrUnauthenticated) {
 		return false
 	}
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
@@ -93,7 +93,7 @@ func (a *Access) AuthenticateApplicant(ctx context.Context, secret string) (logi
 // SignOutApplicant ends an applicant's session. It is not an error if the session has already ended.
 func (a *Access) SignOutApplicant(ctx context.Context, secret string) error {
 	login, err := a.AuthenticateApplicant(ctx, secret)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return nil
 	}
 	if err != nil {

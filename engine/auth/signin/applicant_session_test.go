@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
 )
@@ -26,7 +26,7 @@ func TestExpiredSessionsOfApplicantsAreDeleted(t *testing.T) {
 	live := signInAfter(signin.DefaultIdle, "bob")
 	signInAfter(signin.DefaultIdle, "cat")
 
-	if _, err := o.AuthenticateApplicant(ctx, expired); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.AuthenticateApplicant(ctx, expired); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("the expired session: %v", err)
 	}
 	if login, err := o.AuthenticateApplicant(ctx, live); login != "bob" {

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -41,7 +41,7 @@ func TestAStrangerCannotLockAnOfficerOut(t *testing.T) {
 	const office = "192.0.2.1"
 	right := signin.Credentials{District: "ward", Login: "binh", Password: password, Address: office}
 	for range 5 {
-		o.refused(engine.ErrUnauthenticated, signin.Credentials{District: office + " ward", Login: "binh", Address: "198.51.100.1"})
+		o.refused(errs.ErrUnauthenticated, signin.Credentials{District: office + " ward", Login: "binh", Address: "198.51.100.1"})
 	}
 	o.signsIn("after guesses that name her address as the district", right)
 
@@ -64,7 +64,7 @@ func TestGuessesCountTogetherWithAndWithoutTheDistrict(t *testing.T) {
 	o.accept("binh", "")
 	for _, device := range []string{"", o.deviceOf("binh")} {
 		for range 5 {
-			o.refused(engine.ErrUnauthenticated, signin.Credentials{District: "ward", Login: "binh", Device: device})
+			o.refused(errs.ErrUnauthenticated, signin.Credentials{District: "ward", Login: "binh", Device: device})
 		}
 		o.refused(signin.ErrTooManyAttempts, signin.Credentials{Login: "binh", Device: device})
 	}
@@ -80,19 +80,19 @@ func TestWrongCodesGetAGrowingDelay(t *testing.T) {
 	factor := o.accept("an", "code")
 	in := signin.Credentials{Login: "an", Password: password, Code: "wrong", Address: "198.51.100.1"}
 	for range 30 * 24 * 6 {
-		o.refused(engine.ErrUnauthenticated, in)
+		o.refused(errs.ErrUnauthenticated, in)
 		must(t, o.engine.Advance(t.Context(), o.now().Add(10*time.Minute)))
 	}
 	if tried := strings.Count(log.String(), `reason="right password, wrong code" address=198.51.100.1 who=ward/an`); tried < 30 || tried > 50 {
 		t.Errorf("%d codes were looked at", tried)
 	}
 	in.Code = signin.Code(factor, o.now())
-	o.refused(engine.ErrUnauthenticated, in)
+	o.refused(errs.ErrUnauthenticated, in)
 	in.Device = o.deviceOf("an")
 	o.signsIn("in his own browser", in)
 
 	log.Reset()
-	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: password, Address: "192.0.2.9"})
+	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: password, Address: "192.0.2.9"})
 	if !strings.Contains(log.String(), "address=192.0.2.9") || strings.Contains(log.String(), "pin") {
 		t.Errorf("a password typed as the login is logged as %s", &log)
 	}
@@ -101,7 +101,7 @@ func TestWrongCodesGetAGrowingDelay(t *testing.T) {
 func TestATokenDoesNotOutrankTheSecondFactor(t *testing.T) {
 	o := newOffice(t)
 	binh := o.As(view.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}, i18n.EN)
-	if _, err := binh.NewToken(t.Context(), "", "", 3650*24*time.Hour); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := binh.NewToken(t.Context(), "", "", 3650*24*time.Hour); !errors.Is(err, errs.ErrInvalid) {
 		t.Error("a token for ten years:", err)
 	}
 	token, err := binh.NewToken(t.Context(), "", "", signin.MaxTokenLife)

@@ -73,7 +73,7 @@ func (c *Client) isOperator() bool { return c.who.Officer == "" }
 func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration) (view.Token, error) {
 	if life <= 0 || life > MaxTokenLife {
 		return view.Token{}, &errs.Error{
-			Kind:    engine.ErrInvalid,
+			Kind:    errs.ErrInvalid,
 			Message: i18n.T("a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
@@ -136,7 +136,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		switch err := c.access.checkToken(ctx, token); {
 		case errors.Is(err, ErrUnapproved): // the database was restored or moved, and awaits approval
 			isSuspended = true
-		case errors.Is(err, engine.ErrUnauthenticated): // it is invalid, as when its issuer has lost the right
+		case errors.Is(err, errs.ErrUnauthenticated): // it is invalid, as when its issuer has lost the right
 			continue
 		case err != nil:
 			return view.Tokens{}, err
@@ -195,7 +195,7 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 
 		err := client.Can(ctx, needed, token.Officer)
 		// Most officers may act only on their own tokens, so a denial filters the list and does not fail the call.
-		if errors.Is(err, engine.ErrDenied) {
+		if errors.Is(err, errs.ErrDenied) {
 			continue
 		}
 		if err != nil {
@@ -216,7 +216,7 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 
 	i := slices.IndexFunc(tokens, func(token grant) bool { return token.id() == id })
 	if i < 0 {
-		return &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("no token has that id"), Noun: NounToken}
+		return &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("no token has that id"), Noun: NounToken}
 	}
 	return kv.Token.Delete(ctx, c.access.items, tokens[i].district, tokens[i].name)
 }

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,7 +25,7 @@ const maxMarks = 8
 // or proven their password in it. device is what it has kept so far, or "".
 func (a *Access) RememberDevice(ctx context.Context, who view.Identity, device string) (string, error) {
 	stored, err := a.loadCredentials(ctx, who)
-	if errors.Is(err, engine.ErrUnauthenticated) { // they have no password to guess
+	if errors.Is(err, errs.ErrUnauthenticated) { // they have no password to guess
 		return device, nil
 	}
 	if err != nil {

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -131,7 +130,7 @@ func (a *Access) issueWith(
 		// An unknown district has the zero roster, and so no title.
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", grant{}, &errs.Error{
-			Kind:    engine.ErrNotFound,
+			Kind:    errs.ErrNotFound,
 			Message: i18n.T("«%s» has no post in %s", issued.Officer, title),
 			Noun:    errs.NounOfficer,
 		}
@@ -178,7 +177,7 @@ func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, unti
 		switch _, err := a.loadCredentials(ctx, g.identity()); {
 		case err == nil:
 			credential.IsReset = true
-		case !errors.Is(err, engine.ErrUnauthenticated):
+		case !errors.Is(err, errs.ErrUnauthenticated):
 			return err
 		}
 	}
@@ -321,7 +320,7 @@ func explainUnreadable(err error) error {
 		return err
 	}
 	return &errs.Error{
-		Kind:    engine.ErrCorrupt,
+		Kind:    errs.ErrCorrupt,
 		Message: i18n.T("the sign-in data of «%s» cannot be read", corrupt.District),
 		Err:     err,
 	}
@@ -355,7 +354,7 @@ func (a *Access) recordActivity(ctx context.Context, activity grant) error {
 	defer cancel()
 
 	_, err := a.saveGrant(ctx, kv.Seen, activity, a.config.Idle)
-	if errors.Is(err, engine.ErrUnavailable) {
+	if errors.Is(err, errs.ErrUnavailable) {
 		return nil // pages can be read while nothing can be written; the next request tries again
 	}
 	return err
@@ -437,7 +436,7 @@ func (a *Access) startSession(ctx context.Context, session grant) (secret string
 // SignOut ends a session. It is not an error if the session has already ended.
 func (a *Access) SignOut(ctx context.Context, secret string) error {
 	session, err := a.authenticate(ctx, kv.Session, secret)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return nil
 	}
 	if err != nil {

@@ -13,7 +13,6 @@ import (
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -78,7 +77,7 @@ func (a *Access) deriveKey(ctx context.Context, stored *credentials, password st
 		return argon2.IDKey(normalised, stored.Salt, stored.Passes, stored.Memory, threads, keyLength), nil
 	case <-ctx.Done():
 		return nil, &errs.Error{
-			Kind:    engine.ErrUnavailable,
+			Kind:    errs.ErrUnavailable,
 			Message: i18n.T("too many people are signing in at once"),
 			Hint:    i18n.T("try again"),
 			Err:     ctx.Err(),
@@ -183,7 +182,7 @@ func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Iden
 	dummy := cost // it has no key
 
 	who, err := a.findByLogin(ctx, in.District, in.Login, true)
-	if errors.Is(err, engine.ErrUnauthenticated) { // the login is unknown or ambiguous
+	if errors.Is(err, errs.ErrUnauthenticated) { // the login is unknown or ambiguous
 		return view.Identity{}, dummy, nil
 	}
 	if err != nil {
@@ -192,7 +191,7 @@ func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Iden
 
 	stored, err := a.loadCredentials(ctx, who)
 	// The officer has no valid password. They are returned even so, for the log to name them.
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return who, dummy, nil
 	}
 	if err != nil {
@@ -225,7 +224,7 @@ func (a *Access) checkCredentials(
 	}
 	if needsFactor {
 		return "", &errs.Error{
-			Kind:    engine.ErrDenied,
+			Kind:    errs.ErrDenied,
 			Message: i18n.T("this post requires an authenticator code, but no authenticator has been set up"),
 			Hint:    i18n.T("ask an administrator for a new link to set a password"),
 		}
@@ -282,7 +281,7 @@ func (a *Access) checkCode(
 	switch _, err := a.loadGrant(ctx, kv.Seen, who.District, usedCode.name); {
 	case err == nil:
 		return "right password, used code", nil
-	case !errors.Is(err, engine.ErrUnauthenticated):
+	case !errors.Is(err, errs.ErrUnauthenticated):
 		return "", err
 	}
 
@@ -303,7 +302,7 @@ func errTooManyAttempts() error {
 
 func errBadCredentials() error {
 	return &errs.Error{
-		Kind:    engine.ErrUnauthenticated,
+		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("the login, password or code is wrong"),
 		Hint:    i18n.T("after a few wrong codes, the wait before the next attempt grows longer each time"),
 	}
@@ -321,7 +320,7 @@ const (
 // invitationLife returns how long a new invitation of an officer is valid.
 func (a *Access) invitationLife(ctx context.Context, who view.Identity) (time.Duration, error) {
 	_, err := a.loadCredentials(ctx, who)
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return firstInvitationLife, nil
 	}
 	if err != nil {
@@ -367,7 +366,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 
 	if stored.By.Officer != "" { // otherwise the operator issued it, who needs no right
 		err := a.engine.As(stored.By).InDistrict(stored.district).Can(ctx, auth.OpPasswordReset, stored.Officer)
-		if errors.Is(err, engine.ErrDenied) {
+		if errors.Is(err, errs.ErrDenied) {
 			return Invitation{}, errUnauthenticated()
 		}
 		if err != nil {
@@ -420,7 +419,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	if code != "" || invitation.NeedsFactor {
 		if a.matchCode(invitation.factor, code, now) == 0 {
 			return view.Identity{}, &errs.Error{
-				Kind:    engine.ErrInvalid,
+				Kind:    errs.ErrInvalid,
 				Message: i18n.T("the code is wrong"),
 				Hint:    i18n.T("scan the QR code with an authenticator app, and check the time on your phone"),
 			}
@@ -460,7 +459,7 @@ func (a *Access) hadPassword(ctx context.Context, who view.Identity) (bool, erro
 
 	for _, district := range lineage {
 		_, err := load[credentials](ctx, a, kv.Credentials, district, who.Officer)
-		if errors.Is(err, engine.ErrUnauthenticated) {
+		if errors.Is(err, errs.ErrUnauthenticated) {
 			continue
 		}
 		if err != nil {
@@ -486,7 +485,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	// They are compared in NFC, as deriveKey hashes them.
 	if norm.NFC.String(password) == norm.NFC.String(in.Password) {
 		return &errs.Error{
-			Kind:    engine.ErrInvalid,
+			Kind:    errs.ErrInvalid,
 			Message: i18n.T("the new password must differ from the current one"),
 		}
 	}
@@ -499,9 +498,9 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	who.District = lineage[0]
 	// verify would report missing credentials as a wrong password. Any other error is left to verify, which loads the
 	// credentials again.
-	if _, err := a.loadCredentials(ctx, who); errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := a.loadCredentials(ctx, who); errors.Is(err, errs.ErrUnauthenticated) {
 		return &errs.Error{
-			Kind:    engine.ErrInvalid,
+			Kind:    errs.ErrInvalid,
 			Message: i18n.T("you have no password in this district yet"),
 			Hint:    i18n.T("ask an administrator for a link to set one"),
 		}
@@ -516,9 +515,9 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	in.Login = cmp.Or(roster.People[who.Officer].Login, who.Officer)
 	_, current, err := a.verify(ctx, in)
 	// The caller is still signed in, whereas ErrUnauthenticated would say that their session has ended.
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return &errs.Error{
-			Kind:    engine.ErrInvalid,
+			Kind:    errs.ErrInvalid,
 			Message: i18n.T("the current password or the code is wrong"),
 		}
 	}

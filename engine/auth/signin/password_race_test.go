@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -37,7 +38,7 @@ func TestOfTwoSignInsAtOnceWithOneCodeOneWins(t *testing.T) {
 	wg.Wait()
 
 	oneWins := first == nil || second == nil
-	if !oneWins || !errors.Is(errors.Join(first, second), engine.ErrUnauthenticated) {
+	if !oneWins || !errors.Is(errors.Join(first, second), errs.ErrUnauthenticated) {
 		t.Errorf("the sign-ins ended with %v and %v", first, second)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -39,7 +40,7 @@ func (o *office) accept(officer, code string) []byte {
 	}
 	_, err = o.SetPassword(o.Context(), secret, in.Seed, password, code)
 	must(o, err)
-	if _, err := o.SetPassword(o.Context(), secret, in.Seed, password, code); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.SetPassword(o.Context(), secret, in.Seed, password, code); !errors.Is(err, errs.ErrUnauthenticated) {
 		o.Error("an invitation was good twice:", err)
 	}
 	return factor
@@ -61,7 +62,7 @@ func (o *office) refused(kind error, in signin.Credentials) {
 
 func TestAPasswordSignsIn(t *testing.T) {
 	o := newOffice(t)
-	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "binh"})
+	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "binh"})
 	o.accept("binh", "")
 	secret, who, err := o.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: password})
 	if want := (view.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}); err != nil || who != want {
@@ -70,16 +71,16 @@ func TestAPasswordSignsIn(t *testing.T) {
 	if again, err := o.AuthenticateSession(t.Context(), secret); err != nil || again != who {
 		t.Fatalf("AuthenticateSession = %+v, %v; want %+v", again, err, who)
 	}
-	if _, err := o.AuthenticateToken(t.Context(), secret); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.AuthenticateToken(t.Context(), secret); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Error("a cookie is taken for a token:", err)
 	}
-	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "binh", Password: password + "."})
-	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "nobody", Password: password})
-	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "binh", Password: password, District: "province"})
+	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "binh", Password: password + "."})
+	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "nobody", Password: password})
+	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "binh", Password: password, District: "province"})
 
 	must(t, o.SignOut(t.Context(), secret))
 	must(t, o.SignOut(t.Context(), secret))
-	if _, err := o.AuthenticateSession(t.Context(), secret); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.AuthenticateSession(t.Context(), secret); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Error("signed out, and still there:", err)
 	}
 }
@@ -100,7 +101,7 @@ func TestASessionEndsByItself(t *testing.T) {
 	}
 	idle, busy := in(), in()
 	after(30*time.Minute, busy, nil)
-	after(30*time.Minute, idle, engine.ErrUnauthenticated)
+	after(30*time.Minute, idle, errs.ErrUnauthenticated)
 	after(0, busy, nil)
 	feed := in()
 	for range 3 { // a page left open
@@ -109,37 +110,37 @@ func TestASessionEndsByItself(t *testing.T) {
 		}
 		after(20*time.Minute, busy, nil)
 	}
-	if _, err := o.PeekSession(t.Context(), feed); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.PeekSession(t.Context(), feed); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Error("a feed keeps a session from ending:", err)
 	}
 	for range 19 {
 		after(30*time.Minute, busy, nil)
 	}
-	after(30*time.Minute, busy, engine.ErrUnauthenticated) // a working day
+	after(30*time.Minute, busy, errs.ErrUnauthenticated) // a working day
 	old := in()
 	o.accept("binh", "")
-	after(0, old, engine.ErrUnauthenticated) // the password was changed
+	after(0, old, errs.ErrUnauthenticated) // the password was changed
 }
 
 func TestHeadsNeedASecondFactor(t *testing.T) {
 	o := newOffice(t)
 	secret := o.invite(o.As(gam, i18n.EN), "ward", "an")
 	for _, code := range []string{"", "000000"} {
-		if _, err := o.SetPassword(t.Context(), secret, "", password, code); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := o.SetPassword(t.Context(), secret, "", password, code); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("code %q was taken: %v", code, err)
 		}
 	}
 	factor := o.accept("an", "its code")
 	in := signin.Credentials{Login: "an", Password: password}
-	o.refused(engine.ErrUnauthenticated, in)
+	o.refused(errs.ErrUnauthenticated, in)
 	must(t, o.engine.Advance(t.Context(), o.now().Add(time.Minute)))
 	in.Code = signin.Code(factor, o.now().Add(-2*time.Minute))
-	o.refused(engine.ErrUnauthenticated, in)
+	o.refused(errs.ErrUnauthenticated, in)
 	in.Code = signin.Code(factor, o.now())
 	if _, _, err := o.SignIn(t.Context(), in); err != nil {
 		t.Error(err)
 	}
-	o.refused(engine.ErrUnauthenticated, in) // a code is valid only once
+	o.refused(errs.ErrUnauthenticated, in) // a code is valid only once
 }
 
 // An officer who becomes a head can no longer sign in with a password alone.
@@ -149,11 +150,11 @@ func TestAPostBringsASecondFactor(t *testing.T) {
 	session, _, err := o.SignIn(t.Context(), signin.Credentials{Login: "chi", Password: password})
 	must(t, err)
 	o.load(replaced(ward, "head: dung", "head: chi"))
-	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Error("the session from before goes on:", err)
 	}
-	o.refused(engine.ErrDenied, signin.Credentials{Login: "chi", Password: password})
-	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "chi", Password: "another password"})
+	o.refused(errs.ErrDenied, signin.Credentials{Login: "chi", Password: password})
+	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "chi", Password: "another password"})
 }
 
 // Changing a password keeps the second factor and the tokens. An administrator's invitation
@@ -161,7 +162,7 @@ func TestAPostBringsASecondFactor(t *testing.T) {
 func TestAPasswordIsChanged(t *testing.T) {
 	o := newOffice(t)
 	an := view.Identity{District: "ward", Officer: "an"}
-	if _, err := o.PasswordInfo(t.Context(), an); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.PasswordInfo(t.Context(), an); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Error("a password that nobody set:", err)
 	}
 	factor := o.accept("an", "its code")
@@ -173,7 +174,7 @@ func TestAPasswordIsChanged(t *testing.T) {
 	token := o.token("ward", "an", day).Secret
 	const another = "chín con trâu vàng"
 	for why, in := range map[string]signin.Credentials{"no code": {Password: password}, "wrong": {Password: another, Code: signin.Code(factor, o.now())}} {
-		if err := o.ChangePassword(t.Context(), an, in, another); !errors.Is(err, engine.ErrInvalid) {
+		if err := o.ChangePassword(t.Context(), an, in, another); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("%s: ChangePassword = %v, want ErrInvalid", why, err)
 		}
 	}
@@ -182,11 +183,11 @@ func TestAPasswordIsChanged(t *testing.T) {
 		t.Errorf("the same password from another keyboard: %v", err)
 	}
 	must(t, o.ChangePassword(t.Context(), an, signin.Credentials{Password: password, Code: signin.Code(factor, o.now())}, another))
-	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Error("signed in with the password before:", err)
 	}
 	must(t, o.engine.Advance(t.Context(), o.now().Add(time.Minute)))
-	o.refused(engine.ErrUnauthenticated, signin.Credentials{Login: "an", Password: password, Code: signin.Code(factor, o.now())})
+	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "an", Password: password, Code: signin.Code(factor, o.now())})
 	if _, _, err := o.SignIn(t.Context(), signin.Credentials{Login: "an", Password: another, Code: signin.Code(factor, o.now())}); err != nil {
 		t.Error(err)
 	}
@@ -205,7 +206,7 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 	o.accept("binh", "")
 	wrong := signin.Credentials{Login: "binh", Password: "wrong", Address: "192.0.2.1"}
 	for range 5 {
-		o.refused(engine.ErrUnauthenticated, wrong)
+		o.refused(errs.ErrUnauthenticated, wrong)
 	}
 	o.refused(signin.ErrTooManyAttempts, wrong)
 	right := wrong
@@ -217,13 +218,13 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 	}
 	nobody := signin.Credentials{Login: "nobody", Password: "wrong", Address: "192.0.2.3"}
 	for range 5 {
-		o.refused(engine.ErrUnauthenticated, nobody)
+		o.refused(errs.ErrUnauthenticated, nobody)
 	}
 	o.refused(signin.ErrTooManyAttempts, nobody) // the same as for a real login
 	for i := range 6 {                           // from different addresses of one network
 		nobody.Login, nobody.Address = "nobody else", fmt.Sprintf("2001:db8::%d", i)
 		if i < 5 {
-			o.refused(engine.ErrUnauthenticated, nobody)
+			o.refused(errs.ErrUnauthenticated, nobody)
 		}
 	}
 	o.refused(signin.ErrTooManyAttempts, nobody)
@@ -241,7 +242,7 @@ func TestWeakPasswordsAreRefused(t *testing.T) {
 		"", "short", "aaaaaaaaaaaaaaaa", "121212121212", "123456789012", "password1234", "P@ssw0rd2026!", "qwertyuiop123", "1qaz2wsx3edc",
 		"1q2w3e4r5t6y", "passwordpassword", "Mật khẩu 123456", "iloveyou12345", "001095012345",
 	} {
-		if _, err := o.SetPassword(t.Context(), secret, "", weak, ""); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := o.SetPassword(t.Context(), secret, "", weak, ""); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("%q is taken: %v", weak, err)
 		}
 	}
@@ -257,7 +258,7 @@ func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
 	must(t, err)
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
 	for _, in.District = range []string{"", "ward", "merged"} {
-		o.refused(engine.ErrUnauthenticated, in)
+		o.refused(errs.ErrUnauthenticated, in)
 	}
 	who, err := o.AuthenticateSession(t.Context(), session)
 	must(t, err)
@@ -312,7 +313,7 @@ func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
 			o.load(merged)
 			expect(nil)
 			end(o, session)
-			expect(engine.ErrUnauthenticated)
+			expect(errs.ErrUnauthenticated)
 		})
 	}
 }
@@ -321,7 +322,7 @@ func TestAnInvitationEndsWithAMerger(t *testing.T) {
 	o := newOffice(t)
 	invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
-	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -336,7 +337,7 @@ func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
 	units := province[strings.Index(province, "  inspectors:"):strings.Index(province, "roles:")]
 	merged := replaced(ward, "district: ward", "district: merged\ncontinues: [ward, province]")
 	o.load(replaced(replaced(merged, "roles:\n", units+"roles:\n"), "province:inspectors", "inspectors"))
-	if who, err := o.AuthenticateToken(t.Context(), token); !errors.Is(err, engine.ErrUnauthenticated) {
+	if who, err := o.AuthenticateToken(t.Context(), token); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("AuthenticateToken after the merger = %+v, %v; want ErrUnauthenticated", who, err)
 	}
 }
@@ -351,7 +352,7 @@ func TestAPasswordEndsWithThePost(t *testing.T) {
 	must(t, o.engine.Advance(t.Context(), monday.Add(2*time.Hour)))
 	o.load(ward)
 	in := signin.Credentials{Login: "binh", Password: password}
-	o.refused(engine.ErrUnauthenticated, in)
+	o.refused(errs.ErrUnauthenticated, in)
 	if tokens := o.tokens("ward"); len(tokens) > 0 {
 		t.Errorf("still listed: %v", tokens)
 	}
@@ -376,7 +377,7 @@ func TestAFirstInvitationOutlastsAReset(t *testing.T) {
 		must(t, err)
 
 		must(t, o.engine.Advance(t.Context(), end))
-		if _, err := o.Invitation(t.Context(), invitation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+		if _, err := o.Invitation(t.Context(), invitation, ""); !errors.Is(err, errs.ErrUnauthenticated) {
 			t.Errorf("after %d days, the invitation gives %v, want ErrUnauthenticated", days, err)
 		}
 	}
@@ -386,7 +387,7 @@ func TestAnInvitationEndsWithItsIssuersRight(t *testing.T) {
 	o := newOffice(t)
 	invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	o.load(replaced(ward, "gam: [administrator]", "gam: [auditor]"))
-	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.SetPassword(t.Context(), invitation, "", password, ""); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -397,11 +398,11 @@ func TestAnInvitationEndsWhenItsOfficerBecomesADelegate(t *testing.T) {
 	o.load(replaced(ward, "roles:\n", "  control: {title: Kiểm soát | Control, officers: {linh: [auditor]}}\nroles:\n"))
 	o.load(replaced(province, "roles: {}", `roles: {auditor: ["ward:control"]}`))
 	invitation := o.invite(o.As(gam, i18n.EN), "ward", "em")
-	if _, err := o.As(gam, i18n.EN).Invite(t.Context(), "ward", "linh", ""); !errors.Is(err, engine.ErrDenied) {
+	if _, err := o.As(gam, i18n.EN).Invite(t.Context(), "ward", "linh", ""); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("a link for a delegate: %v", err)
 	}
 	o.load(replaced(ward, "roles:\n", "  control: {title: Kiểm soát | Control, officers: {em: [auditor], linh: [auditor]}}\nroles:\n"))
-	if _, err := o.Invitation(t.Context(), invitation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := o.Invitation(t.Context(), invitation, ""); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("a link from before she became a delegate: %v", err)
 	}
 }
@@ -439,7 +440,7 @@ func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
 	in := signin.Credentials{District: "ward", Login: "gam", Password: password, Code: signin.Code(factor, now)}
 	_, _, err := o.SignIn(t.Context(), in)
 	must(t, err)
-	o.refused(engine.ErrUnauthenticated, in) // a code is still good only once
+	o.refused(errs.ErrUnauthenticated, in) // a code is still good only once
 }
 
 func TestAPhonesCodeWorksOnAVirtualClock(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -23,11 +22,11 @@ func (c *Client) newProvinceToken(
 		return view.Token{}, err
 	}
 	if !c.isOperator() {
-		return view.Token{}, errs.New(engine.ErrDenied, "an administrator cannot issue a token for a whole province").
+		return view.Token{}, errs.New(errs.ErrDenied, "an administrator cannot issue a token for a whole province").
 			WithHint("ask the server's operator")
 	}
 	if !isOnlyForApplicants(&service) {
-		return view.Token{}, errs.New(engine.ErrInvalid, "the token of a province can act only for applicants")
+		return view.Token{}, errs.New(errs.ErrInvalid, "the token of a province can act only for applicants")
 	}
 
 	members, err := c.access.districtsOfProvince(ctx, service.Province)
@@ -36,11 +35,11 @@ func (c *Client) newProvinceToken(
 	}
 	switch {
 	case len(members) == 0:
-		return view.Token{}, errs.New(engine.ErrInvalid, "no district names the province «%s»", service.Province)
+		return view.Token{}, errs.New(errs.ErrInvalid, "no district names the province «%s»", service.Province)
 	case keeper == "":
 		keeper = members[0]
 	case !slices.Contains(members, keeper):
-		return view.Token{}, errs.New(engine.ErrInvalid, "that district is not in the province «%s»", service.Province)
+		return view.Token{}, errs.New(errs.ErrInvalid, "that district is not in the province «%s»", service.Province)
 	}
 
 	// The name gives access to the cases of the service's applicants, so no administrator's token in the province may

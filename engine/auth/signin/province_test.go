@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -72,13 +72,13 @@ func TestOneTokenServesAProvince(t *testing.T) {
 func TestOnlyTheOperatorManagesTheTokenOfAProvince(t *testing.T) {
 	o := newProvinces(t)
 	administrator := o.As(view.Identity{District: "east", Officer: "gam"}, i18n.EN)
-	if _, err := administrator.NewServiceToken(t.Context(), "", portalOfNorth, day); !errors.Is(err, engine.ErrDenied) {
+	if _, err := administrator.NewServiceToken(t.Context(), "", portalOfNorth, day); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("an administrator issues it: %v", err)
 	}
 
 	token, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day)
 	must(t, err)
-	if err := administrator.RevokeToken(t.Context(), "", token.ID); !errors.Is(err, engine.ErrNotFound) {
+	if err := administrator.RevokeToken(t.Context(), "", token.ID); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("an administrator revokes it: %v", err)
 	}
 	for district, want := range map[string]int{"": 1, "east": 1, "west": 1, "far": 0, "ward": 0} {
@@ -95,7 +95,7 @@ func TestTheTokenOfAProvinceReservesItsName(t *testing.T) {
 	o := newProvinces(t)
 	earlier, err := o.issueAsAdministrator("west", "portal")
 	must(t, err)
-	if _, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day); !errors.Is(err, engine.ErrConflict) {
+	if _, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("beside an administrator's token: %v", err)
 	}
 
@@ -105,7 +105,7 @@ func TestTheTokenOfAProvinceReservesItsName(t *testing.T) {
 	must(t, o.operator().RevokeToken(t.Context(), "", token.ID))
 	o.load(wardIn("new", "north"))
 	for _, district := range []string{"east", "west", "new"} {
-		if _, err := o.issueAsAdministrator(district, "portal"); !errors.Is(err, engine.ErrConflict) {
+		if _, err := o.issueAsAdministrator(district, "portal"); !errors.Is(err, errs.ErrConflict) {
 			t.Errorf("the administrator of %s takes the name: %v", district, err)
 		}
 	}
@@ -129,7 +129,7 @@ func TestServicesThatGetNoToken(t *testing.T) {
 		"officers, for any procedure": {"east", view.Service{Name: "portal", ForApplicants: true, ForOfficers: true}},
 		"the name of the pages":       {"east", view.Service{Name: auth.PublicPages, ForApplicants: true}},
 	} {
-		if _, err := o.operator().NewServiceToken(t.Context(), x.district, x.service, day); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := o.operator().NewServiceToken(t.Context(), x.district, x.service, day); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("%s: NewServiceToken = %v, want ErrInvalid", why, err)
 		}
 	}

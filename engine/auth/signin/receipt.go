@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
 )
 
@@ -47,7 +47,7 @@ func (a *Access) TryReceipt(ctx context.Context, number, from string, try func()
 	earliestRefusal := time.NewTimer(wrongReceiptTime)
 	defer earliestRefusal.Stop()
 	err = try()
-	if !errors.Is(err, engine.ErrUnauthenticated) {
+	if !errors.Is(err, errs.ErrUnauthenticated) {
 		a.limiter.refund(now, charged)
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 func TestGuessesAtAReceiptDoNotLockItsHolderOut(t *testing.T) {
@@ -28,7 +28,7 @@ func TestGuessesAtAReceiptDoNotLockItsHolderOut(t *testing.T) {
 			t.Fatalf("%s from %s: got %v, want %v", typed, from, err, want)
 		}
 	}
-	wrong, locked := engine.ErrUnauthenticated, signin.ErrTooManyAttempts
+	wrong, locked := errs.ErrUnauthenticated, signin.ErrTooManyAttempts
 	guess := func(from string, times int) {
 		t.Helper()
 		for range times {
@@ -65,7 +65,7 @@ func TestAWrongReceiptTakesTheSameTimeWhateverWasFound(t *testing.T) {
 			began := time.Now()
 			err := o.TryReceipt(t.Context(), "SO-XD-260302M-0001", "192.0.2.1", func() error {
 				time.Sleep(search)
-				return engine.ErrUnauthenticated
+				return errs.ErrUnauthenticated
 			})
 			if took := time.Since(began); took != 50*time.Millisecond {
 				t.Errorf("a search of %v is answered after %v: %v", search, took, err)
@@ -76,7 +76,7 @@ func TestAWrongReceiptTakesTheSameTimeWhateverWasFound(t *testing.T) {
 
 func TestAHugeNumberIsNotTried(t *testing.T) {
 	err := newOffice(t).TryReceipt(t.Context(), strings.Repeat("1", 1025), "198.51.100.1", func() error { return nil })
-	if !errors.Is(err, engine.ErrUnauthenticated) {
+	if !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
@@ -57,7 +58,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 	for _, id := range ids {
 		state, err := host.Districts.Register(ctx, id)
 		// The id may come from a sign-in form or a secret. An empty roster makes it fail like any wrong credential.
-		if errors.Is(err, engine.ErrNotFound) {
+		if errors.Is(err, errs.ErrNotFound) {
 			continue
 		}
 		if err != nil {

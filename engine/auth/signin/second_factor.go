@@ -14,8 +14,8 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -98,7 +98,7 @@ func deriveFactor(seed, invitation string) []byte {
 func (a *Access) needsFactor(ctx context.Context, who view.Identity) (bool, error) {
 	for _, op := range []auth.Operation{auth.OpAudit, auth.OpDistrictLoad} {
 		err := a.engine.As(who).Can(ctx, op, "")
-		if errors.Is(err, engine.ErrDenied) {
+		if errors.Is(err, errs.ErrDenied) {
 			continue
 		}
 		return true, err // in doubt, a second factor is required

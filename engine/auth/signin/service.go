@@ -69,7 +69,7 @@ func (c *Client) newServiceToken(
 	// With such a token, an administrator could sign as a head without that head's second factor.
 	if service.ForHeads && !c.isOperator() {
 		return view.Token{}, &errs.Error{
-			Kind:    engine.ErrDenied,
+			Kind:    errs.ErrDenied,
 			Message: i18n.T("an administrator cannot let a service act for heads"),
 			Hint:    i18n.T("ask the server's operator"),
 		}
@@ -93,7 +93,7 @@ func isOnlyForApplicants(service *view.Service) bool {
 // checkService returns ErrInvalid for a service that makes no sense in the client's district.
 func checkService(ctx context.Context, client *engine.Client, service *view.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
-		return &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...)}
+		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T(msg, args...)}
 	}
 
 	switch {
@@ -114,7 +114,7 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 	for _, name := range service.Procedures {
 		proc, err := client.Procedure(ctx, name, 0)
 		switch {
-		case errors.Is(err, engine.ErrNotFound):
+		case errors.Is(err, errs.ErrNotFound):
 			return invalid("there is no procedure «%s»", name)
 		case err != nil:
 			return err
@@ -207,7 +207,7 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 var nameIsOperators = i18n.T("that name belongs to a service that the server's operator has authorised")
 
 func errServiceNameTaken(message i18n.Text) error {
-	return &errs.Error{Kind: engine.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
+	return &errs.Error{Kind: errs.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
 }
 
 // checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token, and so has seen its secret,
@@ -225,7 +225,7 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 		return err
 	}
 	if isReserved {
-		return &errs.Error{Kind: engine.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
+		return &errs.Error{Kind: errs.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
 	}
 
 	// The check of the right below sees only the present. This one keeps the token invalid if its issuer has left and
@@ -239,7 +239,7 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 	}
 
 	err = a.engine.As(issuer).InDistrict(token.district).Can(ctx, auth.OpTokenService, "")
-	if errors.Is(err, engine.ErrDenied) {
+	if errors.Is(err, errs.ErrDenied) {
 		return errIssuerGone()
 	}
 	return err
@@ -247,7 +247,7 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 
 func errIssuerGone() error {
 	return &errs.Error{
-		Kind:    engine.ErrUnauthenticated,
+		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("the person who issued this token no longer administers the district"),
 		Hint:    i18n.T("ask for a new token"),
 	}

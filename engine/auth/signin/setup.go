@@ -60,7 +60,7 @@ func (a *Access) deleteSetupLinks(ctx context.Context) error {
 // try district files. It returns ErrUnauthenticated for an unknown or expired link, and once there is a district.
 func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Client, error) {
 	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
-	if errors.Is(err, engine.ErrUnauthenticated) {
+	if errors.Is(err, errs.ErrUnauthenticated) {
 		return nil, errSetupLinkSpent()
 	}
 	if err != nil {
@@ -79,7 +79,7 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 
 func errSetupLinkSpent() error {
 	return &errs.Error{
-		Kind:    engine.ErrUnauthenticated,
+		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("this set-up link has been used or has expired; only the link of the latest start is valid"),
 	}
 }
@@ -103,7 +103,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 	// The attempt and the link together determine the invitation's secret. The link may have been logged, so the
 	// attempt must be too long to guess.
 	if len(setup.Attempt) < 16 {
-		return "", &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
+		return "", &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
 	}
 
 	// The second request of a double click waits here, and then finds the invitation of the first. With the lease alone
@@ -193,7 +193,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	isRival := func(lease grant) bool { return lease.name != own.name && saved.Created.Before(lease.Expires) }
 	if slices.ContainsFunc(leases, isRival) {
 		return release, &errs.Error{
-			Kind:    engine.ErrConflict,
+			Kind:    errs.ErrConflict,
 			Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again"),
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -47,14 +48,14 @@ func TestASetupLinkWorksOnce(t *testing.T) {
 	must(t, o.engine.Advance(t.Context(), monday))
 	expired := o.newSetupLink()
 	must(t, o.engine.Advance(t.Context(), monday.AddDate(0, 0, 3)))
-	o.wantSetup(setupOf(expired, "xa-a"), engine.ErrUnauthenticated)
+	o.wantSetup(setupOf(expired, "xa-a"), errs.ErrUnauthenticated)
 	replaced, link := otherNode.newSetupLink(), o.newSetupLink()
-	o.wantSetup(setupOf(replaced, "xa-a"), engine.ErrUnauthenticated)
-	o.wantSetup(setupOf("", "xa-a"), engine.ErrUnauthenticated)
-	o.wantSetup(setupOf(link+"A", "xa-a"), engine.ErrUnauthenticated)
+	o.wantSetup(setupOf(replaced, "xa-a"), errs.ErrUnauthenticated)
+	o.wantSetup(setupOf("", "xa-a"), errs.ErrUnauthenticated)
+	o.wantSetup(setupOf(link+"A", "xa-a"), errs.ErrUnauthenticated)
 	faulty := setupOf(link, "xa-a")
 	faulty.File.Text = []byte("district: xa-a")
-	o.wantSetup(faulty, engine.ErrInvalid)
+	o.wantSetup(faulty, errs.ErrInvalid)
 
 	invitation := otherNode.wantSetup(setupOf(link, "xa-a"), nil)
 	if again := otherNode.wantSetup(setupOf(link, "xa-a"), nil); again != invitation {
@@ -63,7 +64,7 @@ func TestASetupLinkWorksOnce(t *testing.T) {
 	otherTab := setupOf(link, "xa-a")
 	otherTab.Attempt = "the attempt of another tab"
 	for _, s := range []signin.Setup{otherTab, setupOf(link, "xa-b")} {
-		o.wantSetup(s, engine.ErrUnauthenticated)
+		o.wantSetup(s, errs.ErrUnauthenticated)
 	}
 	if link := o.newSetupLink(); link != "" {
 		t.Error("a database with a district has a set-up link")
@@ -77,7 +78,7 @@ func TestALoadedDistrictEndsTheSetupLink(t *testing.T) {
 	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{})})
 	link := o.newSetupLink()
 	o.load(province)
-	o.wantSetup(setupOf(link, "xa-a"), engine.ErrUnauthenticated)
+	o.wantSetup(setupOf(link, "xa-a"), errs.ErrUnauthenticated)
 }
 
 // pausingStore calls a function before the first record of a district is written.
@@ -97,9 +98,9 @@ func TestOfTwoSetupsAtOnceOneWins(t *testing.T) {
 	otherNode := officeOver(t, engine.Config{Store: st})
 	must(t, otherNode.engine.Advance(t.Context(), monday.Add(time.Hour)))
 	link := otherNode.newSetupLink()
-	pause := sync.OnceFunc(func() { otherNode.wantSetup(setupOf(link, "xa-b"), engine.ErrConflict) })
+	pause := sync.OnceFunc(func() { otherNode.wantSetup(setupOf(link, "xa-b"), errs.ErrConflict) })
 	officeOver(t, engine.Config{Store: pausingStore{st, pause}}).wantSetup(setupOf(link, "xa-a"), nil)
-	otherNode.wantSetup(setupOf(link, "xa-b"), engine.ErrUnauthenticated)
+	otherNode.wantSetup(setupOf(link, "xa-b"), errs.ErrUnauthenticated)
 	if all, err := st.Districts(t.Context()); err != nil || len(all) != 1 {
 		t.Errorf("the districts are %v, %v", all, err)
 	}

@@ -64,7 +64,7 @@ type Access struct {
 // New returns an Access for the districts of e.
 func New(e *engine.Engine, config Config) (*Access, error) {
 	if config.Session < 0 || config.Idle < 0 {
-		return nil, &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
+		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
 	}
 	config.Session = cmp.Or(config.Session, DefaultSession)
 	config.Idle = cmp.Or(config.Idle, DefaultIdle)
@@ -115,7 +115,7 @@ func (a *Access) lineageDistricts(ctx context.Context, district string) ([]strin
 
 func errUnauthenticated() error {
 	return &errs.Error{
-		Kind:    engine.ErrUnauthenticated,
+		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("not signed in, or the session or token is no longer valid"),
 		Hint:    i18n.T("sign in again"),
 	}
@@ -142,7 +142,7 @@ func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeI
 
 	hasLogin := func(_ string, person organisation.Person) bool { return login != "" && person.Login == login }
 	who, err := a.findOfficer(ctx, districtsByLogin, hasLogin)
-	if mayBeID && errors.Is(err, engine.ErrUnauthenticated) {
+	if mayBeID && errors.Is(err, errs.ErrUnauthenticated) {
 		hasOnlyID := func(id string, person organisation.Person) bool { return person.Login == "" && id == login }
 		return a.findOfficer(ctx, districtsByID, hasOnlyID)
 	}
@@ -184,5 +184,5 @@ func (a *Access) findOfficer(
 // BeginRequest returns the context for one HTTP request. Sign the caller in under it, and pass it to every call of
 // their client. These calls then read each district's register at most once a second, instead of once each.
 //
-// If a restore or a failover has begun an epoch since that sign-in, commands fail with [engine.ErrUnavailable].
+// If a restore or a failover has begun an epoch since that sign-in, commands fail with [errs.ErrUnavailable].
 func BeginRequest(ctx context.Context) context.Context { return directory.WithRegisterCache(ctx) }

@@ -7,11 +7,9 @@ import (
 	"sync"
 	"unicode"
 	"unicode/utf8"
-	// Only the list: the library's estimator would parse all its dictionaries at every start.
 
 	"github.com/ccojocar/zxcvbn-go/data"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -40,7 +38,7 @@ func checkStrength(password string) error {
 	default:
 		return nil
 	}
-	return &errs.Error{Kind: engine.ErrInvalid, Message: fault, Hint: i18n.T("use a few unrelated words")}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: fault, Hint: i18n.T("use a few unrelated words")}
 }
 
 // isCommon reports whether the letters of a password are no more than two common passwords or

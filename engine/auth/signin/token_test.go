@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,7 +20,7 @@ const day = 24 * time.Hour
 func (o *office) unknown(why, secret string) {
 	o.Helper()
 	who, err := o.AuthenticateToken(o.Context(), secret)
-	if !errors.Is(err, engine.ErrUnauthenticated) || who.Officer != "" {
+	if !errors.Is(err, errs.ErrUnauthenticated) || who.Officer != "" {
 		o.Errorf("%s: AuthenticateToken = %+v, %v; want no officer and ErrUnauthenticated", why, who, err)
 	}
 }
@@ -66,7 +66,7 @@ func TestATokenEndsWithItsOfficersPostOrWhenRevoked(t *testing.T) {
 	binh, chi := o.token("ward", "binh", day), o.token("ward", "chi", day).Secret
 	other, err := signin.New(o.engine, signin.Config{}) // as on another node
 	must(t, err)
-	if err := other.Operator(i18n.EN).RevokeToken(t.Context(), "province", binh.ID); !errors.Is(err, engine.ErrNotFound) {
+	if err := other.Operator(i18n.EN).RevokeToken(t.Context(), "province", binh.ID); !errors.Is(err, errs.ErrNotFound) {
 		t.Error("revoked from another district:", err)
 	}
 	must(t, other.Operator(i18n.EN).RevokeToken(t.Context(), "ward", binh.ID))
@@ -76,7 +76,7 @@ func TestATokenEndsWithItsOfficersPostOrWhenRevoked(t *testing.T) {
 	}
 	o.load(replaced(ward, "chi: [checker], ", ""))
 	o.unknown("left", chi)
-	if _, err := o.operator().NewToken(t.Context(), "ward", "chi", day); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := o.operator().NewToken(t.Context(), "ward", "chi", day); !errors.Is(err, errs.ErrNotFound) {
 		t.Error("a token for somebody who left:", err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 const scope = "github.com/motcua/motcua/engine"
@@ -65,7 +66,7 @@ func resultOf(err error) string {
 	switch {
 	case err == nil:
 		return "ok"
-	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict):
+	case errors.Is(err, errs.ErrRefused), errors.Is(err, errs.ErrConflict):
 		return "refused"
 	}
 	return "failed"

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -93,7 +94,7 @@ func TestASilentRegistryHoldsNobodyUp(t *testing.T) {
 func TestAnApplicantHasOnlyTheirOwnCase(t *testing.T) {
 	ctx, s := t.Context(), applied(t, demoCouncil())
 	check(t, s.apply(ctx, "login-17", reference, demoForm)) // the form was sent twice
-	if _, err := s.applicant("login-18").Case(ctx, reference); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := s.applicant("login-18").Case(ctx, reference); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("a neighbour: %v", err)
 	}
 
@@ -124,7 +125,7 @@ func TestAFeeIsStoredOnlyWithItsMove(t *testing.T) {
 	for range 2 { // the form was sent twice
 		check(t, s.recordFee(ctx, "alice@ambridge.gov.uk", reference, "R-1", 25800))
 	}
-	if err := s.recordFee(ctx, "alice@ambridge.gov.uk", reference, "R-2", 25800); !errors.Is(err, engine.ErrRefused) {
+	if err := s.recordFee(ctx, "alice@ambridge.gov.uk", reference, "R-2", 25800); !errors.Is(err, errs.ErrRefused) {
 		t.Errorf("a second fee: %v", err)
 	}
 	var paid int

@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/account"
 )
 
@@ -126,7 +126,7 @@ func hourOf(minute int) string { return fmt.Sprint(float64(minute) / 60) }
 func (g *generator) try(format string, args ...any) bool {
 	err := g.do(fmt.Sprintf(format, args...))
 	g.random.Logf("%d: %s: %v", g.now, fmt.Sprintf(format, args...), err)
-	if !errors.Is(err, engine.ErrRefused) {
+	if !errors.Is(err, errs.ErrRefused) {
 		g.must(err)
 	}
 	return err == nil

@@ -243,7 +243,7 @@ func TestWhatAnAttachmentIs(t *testing.T) {
 	if _, err := c.Upload(context.Background(), io.MultiReader(strings.NewReader("half"), iotest.ErrReader(cut))); err != cut {
 		t.Error(err)
 	}
-	if _, err := c.Upload(t.Context(), strings.NewReader("")); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := c.Upload(t.Context(), strings.NewReader("")); !errors.Is(err, errs.ErrInvalid) {
 		t.Error(err)
 	}
 }

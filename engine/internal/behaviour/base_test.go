@@ -24,7 +24,7 @@ func TestABaseFromALostHistoryIsRefused(t *testing.T) {
 		for _, cmd := range []engine.Command{{Event: engine.Release}, {Event: engine.Remind, Input: why}, Erasure("name")} {
 			cmd.Actor, cmd.Base, cmd.At = "an", lost.BaseAt(id, 2), at
 			_, err := c.Do(t.Context(), id, cmd)
-			if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || !errors.Is(err, engine.ErrConflict) || len(refused.Detail.Since) > 0 {
+			if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || !errors.Is(err, errs.ErrConflict) || len(refused.Detail.Since) > 0 {
 				t.Errorf("%s at %v: %v", cmd.Event, at, err)
 			}
 		}
@@ -47,7 +47,7 @@ func TestEveryResponseNamesTheSameBase(t *testing.T) {
 		t.Errorf("case %q, answer %q, replay %q, options %q, list %q", base, answer.Base, replayed.Base, options.Base, listed.Base)
 	}
 	for _, text := range []string{"1", "1-", "0-0123456789abcdef", base + "0", "+" + base} {
-		if _, err := c.Do(ctx, opened.Case, engine.Command{Event: engine.Claim, Actor: "an", Base: text}); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.Do(ctx, opened.Case, engine.Command{Event: engine.Claim, Actor: "an", Base: text}); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("Do with the base %q = %v, want ErrInvalid", text, err)
 		}
 	}

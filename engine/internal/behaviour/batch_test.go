@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -87,7 +88,7 @@ func TestABatchIsIdempotent(t *testing.T) {
 	}
 	again.Command = WithInput(again.Command, engine.KeyReason, "Other words")
 	results, err = an.DoEach(t.Context(), again)
-	if Must(t, err); len(results) != 3 || !errors.Is(results[2].Err, engine.ErrConflict) {
+	if Must(t, err); len(results) != 3 || !errors.Is(results[2].Err, errs.ErrConflict) {
 		t.Errorf("the same id with other content gets %+v", results)
 	}
 	wantNotes(c, b, 1, 1, 1)
@@ -105,12 +106,12 @@ func TestAFaultyBatchSendsNothing(t *testing.T) {
 		spoil func(*engine.Batch)
 		want  error
 	}{
-		"an unknown case":    {func(b *engine.Batch) { b.Cases[2].Ref = "01900000-0000-7000-8000-000000000000" }, engine.ErrNotFound},
-		"a case named twice": {func(b *engine.Batch) { b.Cases[2].Ref = number }, engine.ErrInvalid},
-		"a value":            {func(b *engine.Batch) { b.Command.Input = map[string]any{"size": "4"} }, engine.ErrInvalid},
-		"a document":         {func(b *engine.Batch) { b.Command.Input = map[string]any{"form": engine.OnPaper} }, engine.ErrInvalid},
-		"a shared base":      {func(b *engine.Batch) { b.Command.Base = "1-0123456789abcdef" }, engine.ErrInvalid},
-		"a transaction":      {func(b *engine.Batch) { b.Command.InTx = func(context.Context, *sql.Tx) error { return nil } }, engine.ErrInvalid},
+		"an unknown case":    {func(b *engine.Batch) { b.Cases[2].Ref = "01900000-0000-7000-8000-000000000000" }, errs.ErrNotFound},
+		"a case named twice": {func(b *engine.Batch) { b.Cases[2].Ref = number }, errs.ErrInvalid},
+		"a value":            {func(b *engine.Batch) { b.Command.Input = map[string]any{"size": "4"} }, errs.ErrInvalid},
+		"a document":         {func(b *engine.Batch) { b.Command.Input = map[string]any{"form": engine.OnPaper} }, errs.ErrInvalid},
+		"a shared base":      {func(b *engine.Batch) { b.Command.Base = "1-0123456789abcdef" }, errs.ErrInvalid},
+		"a transaction":      {func(b *engine.Batch) { b.Command.InTx = func(context.Context, *sql.Tx) error { return nil } }, errs.ErrInvalid},
 	} {
 		b := engine.Batch{Command: good.Command, Cases: slices.Clone(good.Cases)}
 		x.spoil(&b)
@@ -125,7 +126,7 @@ func TestAFaultyBatchSendsNothing(t *testing.T) {
 func TestABatchFindsNoHiddenCase(t *testing.T) {
 	p := newConfidential(t, true)
 	b := engine.Batch{Command: engine.Command{Event: engine.Claim, Actor: "binh"}, Cases: []engine.BatchCase{{Ref: p.id}}}
-	if results, err := p.DoEach(t.Context(), b); !errors.Is(err, engine.ErrNotFound) || len(results) > 0 {
+	if results, err := p.DoEach(t.Context(), b); !errors.Is(err, errs.ErrNotFound) || len(results) > 0 {
 		t.Errorf("%d results, %v", len(results), err)
 	}
 }
@@ -147,7 +148,7 @@ func TestAnInterruptedBatchCanBeRepeated(t *testing.T) {
 				}
 			}
 			results, err := an.DoEach(ctx, b)
-			if !errors.Is(err, engine.ErrUnavailable) || len(results) != 1 {
+			if !errors.Is(err, errs.ErrUnavailable) || len(results) != 1 {
 				t.Fatalf("%d results, %v", len(results), err)
 			}
 			faulty.Inject(storetest.Fault{})

@@ -68,7 +68,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	}
 	c.CheckAudit()
 	_, err = engine.Open(ctx, engine.Config{Store: s, Builtins: []string{"undo"}})
-	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), engine.TakeBack) {
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), engine.TakeBack) {
 		t.Errorf("an unknown name: %v", err)
 	}
 }

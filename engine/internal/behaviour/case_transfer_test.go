@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -335,7 +336,7 @@ func TestALateSuccessorCountsFromItsArrival(t *testing.T) {
 		for _, ward := range []string{"east", "west"} {
 			empty := memory.New(memory.Config{})
 			_, err := backup.Write(t.Context(), k.Engine, empty, backup.Options{District: ward, Leave: true})
-			if !errors.Is(err, engine.ErrConflict) {
+			if !errors.Is(err, errs.ErrConflict) {
 				t.Errorf("%s leaves while the case is on its way: %v", ward, err)
 			}
 		}
@@ -405,7 +406,7 @@ func TestAnApplicantFollowsATransferredCase(t *testing.T) {
 
 		Must(t, ErrOf(login.Case(ctx, number)))
 		namesake := &view.Service{Name: "portal", District: "west", ForApplicants: true}
-		if _, err := applicant.WithLogin(k.Engine, namesake, "lan").Case(ctx, number); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := applicant.WithLogin(k.Engine, namesake, "lan").Case(ctx, number); !errors.Is(err, errs.ErrNotFound) {
 			t.Errorf("a login of another service reads the successor: %v", err)
 		}
 	})

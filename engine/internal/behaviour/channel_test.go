@@ -8,6 +8,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -26,7 +27,7 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 		t.Errorf("the same command, sent again from elsewhere: %+v, %v", a, err)
 	}
 	cmd.ID = "2"
-	if _, err := through("window"); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := through("window"); !errors.Is(err, errs.ErrInvalid) {
 		t.Error("an unknown door:", err)
 	}
 	if j := c.Entries("ward", id); j[0].Channel != "" || j[1].Channel != auth.WithToken {

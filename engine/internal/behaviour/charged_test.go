@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -14,14 +14,14 @@ import (
 func TestAChargedOfficerDoesNotMoveAListToAnotherDistrict(t *testing.T) {
 	c := testcity.NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
 	query := view.Query{Officer: "an", Report: view.ReportFilter{ExcessIn: "2026-03", Charged: "dung"}}
-	if _, err := c.Operator().Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := c.Operator().Cases(t.Context(), query); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("the list gives %v", err)
 	}
 }
 
 func TestAFilterHasAtMost200Names(t *testing.T) {
 	operator := testcity.StaffedCity(t).Operator()
-	for count, want := range map[int]error{200: nil, 201: engine.ErrInvalid} {
+	for count, want := range map[int]error{200: nil, 201: errs.ErrInvalid} {
 		names := make([]string, count) // blank, so that none is refused as unknown
 		query := view.Query{Report: view.ReportFilter{States: names}}
 		if _, err := operator.Cases(t.Context(), query); !errors.Is(err, want) {
@@ -43,7 +43,7 @@ func TestAWorkerMayNotFilterByStaffOrFindings(t *testing.T) {
 		{Report: view.ReportFilter{FoundIn: "2026"}},
 	} {
 		query.Task = "check"
-		if _, err := worker.Cases(t.Context(), query); !errors.Is(err, engine.ErrDenied) {
+		if _, err := worker.Cases(t.Context(), query); !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("%+v gives %v", query, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -166,7 +167,7 @@ func TestAStuckMessageHoldsNothingBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
+		if err := e.RunOnce(t.Context()); !errors.Is(err, errs.ErrCorrupt) {
 			t.Fatalf("RunOnce: %v", err)
 		}
 	}
@@ -194,7 +195,7 @@ func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
 	c.MustDo(parent, "consult", "an", Monday.Add(time.Hour))
 	for _, op := range []string{"Private", "Log"} { // opening the child, then the retry
 		s.Inject(storetest.Fault{Op: op, Call: 1})
-		if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
+		if err := c.RunOnce(t.Context()); !errors.Is(err, errs.ErrUnavailable) {
 			t.Fatalf("%s fails: %v", op, err)
 		}
 	}
@@ -253,7 +254,7 @@ func TestAnErasureBehindAStuckMessageLetsTheWorkEnd(t *testing.T) {
 	Must(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if err := e.RunOnce(ctx); !errors.Is(err, engine.ErrCorrupt) || ctx.Err() != nil {
+	if err := e.RunOnce(ctx); !errors.Is(err, errs.ErrCorrupt) || ctx.Err() != nil {
 		t.Fatalf("RunOnce: %v, and its context: %v", err, ctx.Err())
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
@@ -105,7 +106,7 @@ func TestAChildThatIsRefusedNeverEndsTheWait(t *testing.T) {
 	child := c.consult(parent, 10)
 
 	Must(t, c.Advance(t.Context(), march(4, 11)))
-	if _, err := c.InDistrict("police").Case(t.Context(), child); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("police").Case(t.Context(), child); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("reading the child: %v, want that it is not found", err)
 	}
 	if row := c.Row("ward", parent); row.State != "ask" || !row.Children[0].Open() {

@@ -113,7 +113,7 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	}
 	hidden := func(cmd engine.Command) {
 		t.Helper()
-		if _, err := p.Do(t.Context(), p.id, cmd); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := p.Do(t.Context(), p.id, cmd); !errors.Is(err, errs.ErrNotFound) {
 			t.Fatalf("%s by %s: %v", cmd.Event, cmd.Actor, err)
 		}
 	}
@@ -159,7 +159,7 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T) {
 	t.Parallel()
 	p := newConfidential(t, true)
-	for officer, want := range map[string]error{"an": nil, "binh": engine.ErrNotFound} {
+	for officer, want := range map[string]error{"an": nil, "binh": errs.ErrNotFound} {
 		note := engine.Command{Event: engine.Note, Actor: officer, Input: anyReason}
 		if _, err := p.Options(t.Context(), p.id, note); !errors.Is(err, want) {
 			t.Errorf("the options of %s: %v", officer, err)
@@ -196,14 +196,14 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 				Must(t, c.RunOnce(ctx))
 			}
 			staff("an: [desk], moi: [desk]", 1)
-			if _, err := client.Do(ctx, id, admit); !errors.Is(err, engine.ErrRefused) {
+			if _, err := client.Do(ctx, id, admit); !errors.Is(err, errs.ErrRefused) {
 				t.Errorf("while An is a reader: %v", err)
 			}
 			staff("moi: [desk], tan: [desk]", 2)
 			if _, err := moi.Do(ctx, id, engine.Command{
 				Event: engine.Admit,
 				Input: map[string]any{"officer": "moi", engine.KeyReason: "because"},
-			}); !errors.Is(err, engine.ErrNotFound) {
+			}); !errors.Is(err, errs.ErrNotFound) {
 				t.Errorf("the new officer admits herself: %v", err)
 			}
 			work, err := c.AsOfficer("ward", "em").Cases(ctx, view.Query{Mine: "em"})
@@ -432,7 +432,7 @@ func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
 	for _, x := range [][3]string{
 		{"secret", "letter-7", ""}, {"secret", "", mistake.Case}, {"permit", "", secrets[0]}, {"permit", "former-260302M-0009", ""},
 	} {
-		if _, err := open(x[0], x[1], x[2]); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := open(x[0], x[1], x[2]); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("opening with procedure, key and predecessor %q = %v, want ErrInvalid", x, err)
 		}
 	}
@@ -475,7 +475,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 	o.At, o.Received, o.Input[engine.KeyReason] = time.Time{}, Monday.Add(time.Minute).Format(time.RFC3339), "it came by post"
 	late, err := c.OpenCase(ctx, o)
 	Must(t, err)
-	if _, err := c.AsOfficer("ward", "hoa").Case(ctx, late.Case); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.AsOfficer("ward", "hoa").Case(ctx, late.Case); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("an outsider reads %s: %v", late.Number, err)
 	}
 	Must(t, ErrOf(c.Do(ctx, late.Case, engine.Command{Event: engine.Confirm, Actor: "binh"})))
@@ -483,7 +483,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 	// An ordinary case would show the number of the case that it duplicates.
 	adoptText(t, c, 3, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
 	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.KeyReason: "twice", engine.KeyDuplicateOf: late.Number}}
-	if _, err := c.Do(ctx, c.OpenNow(), void); !errors.Is(err, engine.ErrRefused) {
+	if _, err := c.Do(ctx, c.OpenNow(), void); !errors.Is(err, errs.ErrRefused) {
 		t.Errorf("voided as the duplicate of a confidential case: %v", err)
 	}
 	c.CheckAudit()
@@ -500,7 +500,7 @@ func TestAnExclusionPassesToAChildCase(t *testing.T) {
 	})))
 	c.MustDo(parent.Case, "consult", "an", Monday.Add(time.Hour))
 	Must(t, c.RunOnce(ctx))
-	for officer, want := range map[string]error{"lam": nil, "kim": engine.ErrNotFound} {
+	for officer, want := range map[string]error{"lam": nil, "kim": errs.ErrNotFound} {
 		if _, err := c.AsOfficer("ward", officer).Case(ctx, parent.Number+".1"); !errors.Is(err, want) {
 			t.Errorf("%s reads the child: got %v, want %v", officer, err, want)
 		}
@@ -520,11 +520,11 @@ func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
 		Event: engine.Exclude, Actor: "an",
 		Input: map[string]any{"officer": "kim", engine.KeyReason: "because"},
 	})))
-	if _, err := c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.AsOfficer("ward", "kim").Do(ctx, parent.Number+".1", engine.Command{Event: "agree"}); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the excluded officer decides the child before any background work: %v", err)
 	}
 	Must(t, c.RunOnce(ctx))
-	if _, err := c.AsOfficer("ward", "kim").Case(ctx, parent.Number+".1"); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.AsOfficer("ward", "kim").Case(ctx, parent.Number+".1"); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the excluded officer reads the child: %v", err)
 	}
 	if shown, err := c.AsOfficer("ward", "binh").Case(ctx, parent.Case); err != nil || shown.Children[0].IsVisible {
@@ -552,7 +552,7 @@ func TestAnExclusionReachesAChildThatCouldNotBeOpenedYet(t *testing.T) {
 	c.Load(Replaced(ward, "procedures: {", "procedures: {opinion: {version: 1}, "))
 	Must(t, c.RunOnce(ctx))
 	Must(t, ErrOf(c.AsOfficer("ward", "lam").Case(ctx, parent.Number+".1")))
-	if _, err := c.AsOfficer("ward", "kim").Case(ctx, parent.Number+".1"); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.AsOfficer("ward", "kim").Case(ctx, parent.Number+".1"); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the excluded officer reads the child: %v", err)
 	}
 	c.CheckAudit()

@@ -7,6 +7,7 @@ import (
 	"testing/fstest"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/procedure"
@@ -20,7 +21,7 @@ func TestOpenReportsAllErrorsOfAConfigurationAtOnce(t *testing.T) {
 		Definitions: []*procedure.Definition{nil}, Plugins: []engine.Plugin{nil, plugin, plugin},
 		Files: fstest.MapFS{"broken.yaml": {Data: []byte("language: 1\ncalendar: broken\n")}},
 	})
-	if _, hasFaults := errors.AsType[*source.Error](err); !errors.Is(err, engine.ErrInvalid) || !hasFaults {
+	if _, hasFaults := errors.AsType[*source.Error](err); !errors.Is(err, errs.ErrInvalid) || !hasFaults {
 		t.Fatalf("got %v, want an ErrInvalid that carries the errors of the file", err)
 	}
 	names := []string{"Config.Store", "UploadQuota", "HandlerTimeout", "Poll", "Lease", "Definitions[0]", "Plugins[0]", "Plugins[2]"}

@@ -111,10 +111,10 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			return ErrOf(clerk(n).Resolve(ctx, errs.NounDistrict, engine.Scope{}, "Xã số 17"))
 		},
 		"child of another ward's case": func(n *City) error {
-			return refused(ErrOf(clerk(n).Case(ctx, "ward-7-260302-0001.1")), engine.ErrNotFound)
+			return refused(ErrOf(clerk(n).Case(ctx, "ward-7-260302-0001.1")), errs.ErrNotFound)
 		},
 		"receipt": func(n *City) error {
-			return refused(ErrOf(applicant.WithReceipt(ctx, n.Engine, "ward-7-260302-0001", "BCDFGHJK")), engine.ErrUnauthenticated)
+			return refused(ErrOf(applicant.WithReceipt(ctx, n.Engine, "ward-7-260302-0001", "BCDFGHJK")), errs.ErrUnauthenticated)
 		},
 		"sign-in without a ward": func(n *City) error {
 			sessions, err := signin.New(n.Engine, signin.Config{})
@@ -126,7 +126,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 			return err
 		},
 		"another ward's login": func(n *City) error {
-			return refused(ErrOf(n.TryLoad(Replaced(nationWard(0), "an-0", "an-7"), admin.LoadOptions{By: "chi"})), engine.ErrInvalid)
+			return refused(ErrOf(n.TryLoad(Replaced(nationWard(0), "an-0", "an-7"), admin.LoadOptions{By: "chi"})), errs.ErrInvalid)
 		},
 		"adoption for all": func(n *City) error {
 			return ErrOf(admin.For(administrator(n)).Adopt(ctx, admin.Adoption{Procedure: "permit", DryRun: true}))

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/node/logtree"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -88,7 +89,7 @@ func (c *damageCity) damage(kind, id string, seq int64) (repair func()) {
 // work does the background work, in which only the damaged case may fail.
 func (c *damageCity) work() {
 	c.T.Helper()
-	if err := c.RunOnce(c.T.Context()); err != nil && !errors.Is(err, engine.ErrCorrupt) {
+	if err := c.RunOnce(c.T.Context()); err != nil && !errors.Is(err, errs.ErrCorrupt) {
 		c.T.Errorf("background work: %v", err)
 	}
 }
@@ -199,10 +200,10 @@ func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted boo
 		}
 	}
 
-	if _, err := c.Case(ctx, broken.Number); !errors.Is(err, engine.ErrCorrupt) {
+	if _, err := c.Case(ctx, broken.Number); !errors.Is(err, errs.ErrCorrupt) {
 		t.Errorf("its page: %v", err)
 	}
-	if _, err := c.Do(ctx, broken.Case, engine.Command{Event: "pass", Actor: "an"}); !errors.Is(err, engine.ErrCorrupt) {
+	if _, err := c.Do(ctx, broken.Case, engine.Command{Event: "pass", Actor: "an"}); !errors.Is(err, errs.ErrCorrupt) {
 		t.Errorf("its command: %v", err)
 	}
 	verdict, err := audit.Replay(ctx, c.Store, audit.Options{})
@@ -279,7 +280,7 @@ func TestTheRelativesOfADamagedCaseStayUsable(t *testing.T) {
 			for name, number := range numbers {
 				var want error
 				if name == relative {
-					want = engine.ErrCorrupt
+					want = errs.ErrCorrupt
 				}
 				if _, err := an.Case(ctx, number); !errors.Is(err, want) {
 					t.Errorf("the page of the %s: %v, want %v", name, err, want)
@@ -312,7 +313,7 @@ func TestADamagedConfidentialCaseIsNotNamed(t *testing.T) {
 	c.checkQueries("after background work", sound.Case, want)
 
 	_, err := c.Case(ctx, broken.Case)
-	if !errors.Is(err, engine.ErrCorrupt) || strings.Contains(err.Error(), broken.Number) {
+	if !errors.Is(err, errs.ErrCorrupt) || strings.Contains(err.Error(), broken.Number) {
 		t.Errorf("its page: %v", err)
 	}
 }
@@ -382,7 +383,7 @@ func TestABatchRefusesADamagedCaseAlone(t *testing.T) {
 
 		results, err := c.DoEach(t.Context(), batch)
 		Must(t, err)
-		for i, want := range []error{nil, engine.ErrCorrupt, nil} {
+		for i, want := range []error{nil, errs.ErrCorrupt, nil} {
 			if !errors.Is(results[i].Err, want) {
 				t.Errorf("%q, case %d: %v, want %v", line, i, results[i].Err, want)
 			}

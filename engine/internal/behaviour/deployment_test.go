@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -119,7 +120,7 @@ func licenceIn(files fstest.MapFS) []source.File {
 
 func wantInvalid(t *testing.T, err error, want string) {
 	t.Helper()
-	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), want) {
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want ErrInvalid with %q", err, want)
 	}
 }

@@ -145,7 +145,7 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 			t.Errorf("the desk sends %s", event)
 		}
 	}
-	if err := desk.SaveDraft(t.Context(), id, "give", map[string][]string{}); !errors.Is(err, engine.ErrNotFound) {
+	if err := desk.SaveDraft(t.Context(), id, "give", map[string][]string{}); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the desk keeps a draft under the id of another officer: %v", err)
 	}
 	slip, err := desk.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
@@ -175,12 +175,12 @@ func TestOpeningsThatADeskCannotMakeElsewhere(t *testing.T) {
 	} {
 		o := licenceFor("Minh")
 		change(&o)
-		if _, err := d.AsOfficer("near", "an").InDistrict("ward").OpenCase(t.Context(), o); !isNotYours(err) && !errors.Is(err, engine.ErrInvalid) {
+		if _, err := d.AsOfficer("near", "an").InDistrict("ward").OpenCase(t.Context(), o); !isNotYours(err) && !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("%s: OpenCase in another ward = %v, want not_yours or ErrInvalid", name, err)
 		}
 	}
 	service := view.Identity{District: "near", Officer: "binh", Service: &view.Service{Name: "portal", Procedures: []string{"licence"}, ForOfficers: true}}
-	if _, err := d.As(service).InDistrict("ward").OpenCase(t.Context(), licenceFor("Minh")); !errors.Is(err, engine.ErrDenied) {
+	if _, err := d.As(service).InDistrict("ward").OpenCase(t.Context(), licenceFor("Minh")); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("a service: %v", err)
 	}
 	if n := d.count(d.Client, view.Query{}); n != 0 {
@@ -269,10 +269,10 @@ func TestDeskHasItsRightsOnlyAsLongAsTheRegistersGiveThem(t *testing.T) {
 					t.Errorf("%d cases for %+v", n, q)
 				}
 			}
-			if _, err := desk.At(testcity.Monday.Add(time.Minute)).Case(t.Context(), opened.Number); !c.isKept && !errors.Is(err, engine.ErrNotFound) {
+			if _, err := desk.At(testcity.Monday.Add(time.Minute)).Case(t.Context(), opened.Number); !c.isKept && !errors.Is(err, errs.ErrNotFound) {
 				t.Errorf("the past of the case: %v", err)
 			}
-			if err := d.send(c.home, "binh", opened.Number, "give"); c.isKept && err != nil || !c.isKept && !errors.Is(err, engine.ErrNotFound) {
+			if err := d.send(c.home, "binh", opened.Number, "give"); c.isKept && err != nil || !c.isKept && !errors.Is(err, errs.ErrNotFound) {
 				t.Errorf("the hand-over: %v", err)
 			}
 			_, err := audit.For(d.InDistrict("")).Audit(t.Context(), opened.Case, audit.ClientOptions{})
@@ -296,7 +296,7 @@ func TestReceivingDeskHandsOverSeveralResultsAtOnce(t *testing.T) {
 		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: opened.Case})
 	}
 	desk := d.AsOfficer("near", "binh")
-	if _, err := desk.DoEach(t.Context(), batch); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := desk.DoEach(t.Context(), batch); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the desk finds a case that it did not take in: %v", err)
 	}
 	batch.Cases = batch.Cases[:2]

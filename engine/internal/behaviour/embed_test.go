@@ -59,7 +59,7 @@ func TestACancelledCallSaysSo(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, err := range []error{ErrOf(c.Case(ctx, id)), ErrOf(c.Do(ctx, id, engine.Command{Event: "pass", Actor: "an"}))} {
-		if !errors.Is(err, context.Canceled) || !errors.Is(err, engine.ErrUnavailable) || !strings.HasPrefix(err.Error(), "the call was cancelled") {
+		if !errors.Is(err, context.Canceled) || !errors.Is(err, errs.ErrUnavailable) || !strings.HasPrefix(err.Error(), "the call was cancelled") {
 			t.Errorf("the error is %v", err)
 		}
 	}

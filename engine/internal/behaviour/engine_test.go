@@ -31,7 +31,7 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 	}
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
 	sign := engine.Command{Event: "sign", Actor: "an", At: Monday.Add(2 * time.Hour)}
-	if _, err := c.Do(t.Context(), id, sign); RefusalCode(err) != "not_yours" || !errors.Is(err, engine.ErrRefused) {
+	if _, err := c.Do(t.Context(), id, sign); RefusalCode(err) != "not_yours" || !errors.Is(err, errs.ErrRefused) {
 		t.Fatalf("a stranger signs: %v", err)
 	}
 	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
@@ -55,13 +55,13 @@ func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	_, err := c.InDistrict("police").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday})
-	if !errors.Is(err, engine.ErrNotFound) {
+	if !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("do: %v", err)
 	}
-	if _, err := c.InDistrict("police").Case(t.Context(), id); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("police").Case(t.Context(), id); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("case: %v", err)
 	}
-	if _, err := c.InDistrict("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday}); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("nowhere").Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", At: Monday}); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
 	if district, err := c.Operator().Resolve(t.Context(), errs.NounDistrict, engine.Scope{Case: id}, ""); err != nil || district != "ward" {
@@ -88,12 +88,12 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 		t.Fatalf("again: %+v, %v", second, err)
 	}
 	cmd.Actor = "binh"
-	if _, err := c.Do(t.Context(), id, cmd); !errors.Is(err, engine.ErrConflict) {
+	if _, err := c.Do(t.Context(), id, cmd); !errors.Is(err, errs.ErrConflict) {
 		t.Fatalf("other content: %v", err)
 	}
 	other := PermitOpening("the-opening")
 	other.Input["name"] = "Người khác"
-	if _, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
+	if _, err := c.OpenCase(t.Context(), other); !errors.Is(err, errs.ErrConflict) {
 		t.Fatalf("other name: %v", err)
 	}
 	if n, err := c.Store.Erase(t.Context(), "ward", uuid.MustParse(id), math.MaxInt64, "name"); n != 1 || err != nil {
@@ -144,7 +144,7 @@ func TestTheBaseIsComparedAfterTimersFire(t *testing.T) {
 	}
 	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Base: c.BaseAt(id, 1), At: late})
 	var r *errs.RefusedError
-	if !errors.Is(err, engine.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 ||
+	if !errors.Is(err, errs.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 ||
 		r.Detail.Since[0].Kind != casefile.Expired || r.Detail.Since[1].Kind != casefile.Claimed {
 		t.Fatalf("overtaken: %v, %+v", err, r)
 	}
@@ -168,7 +168,7 @@ func TestReopeningIsACaseThatFollows(t *testing.T) {
 		t.Errorf("timers: %+v, %+v", first.Timers, second.Timers)
 	}
 	o.Follows = "00000000-0000-7000-8000-000000000001"
-	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("follows nothing: %v", err)
 	}
 	c.CheckAudit()
@@ -245,7 +245,7 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrConflict) || errors.Is(err, engine.ErrUnavailable) {
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, errs.ErrConflict) || errors.Is(err, errs.ErrUnavailable) {
 		t.Error(err)
 	}
 }
@@ -267,7 +267,7 @@ func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
 	if doc, err := c.Describe(t.Context(), opened); err != nil || doc.Entry.By != "an" {
 		t.Errorf("by %q, want the officer's id: %v", doc.Entry.By, err)
 	}
-	if _, err := c.Case(t.Context(), opened.Case); !errors.Is(err, engine.ErrUnavailable) {
+	if _, err := c.Case(t.Context(), opened.Case); !errors.Is(err, errs.ErrUnavailable) {
 		t.Errorf("the failure of the store is not reported: %v", err)
 	}
 }

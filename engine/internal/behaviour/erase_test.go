@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -57,7 +58,7 @@ func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {
 	_, err := c.Do(t.Context(), id, Erasure("name"))
 	Must(t, err)
 	for _, name := range []string{"@erasure", store.HandleName} {
-		if _, err := c.Do(t.Context(), id, Erasure(name)); !errors.Is(err, engine.ErrRefused) {
+		if _, err := c.Do(t.Context(), id, Erasure(name)); !errors.Is(err, errs.ErrRefused) {
 			t.Errorf("erasing %s = %v, want ErrRefused", name, err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
@@ -162,7 +163,7 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	faulty.Inject(f)
 	err := op.do(ctx, fresh, id)
 	calls := faulty.Calls()
-	if err != nil && !errors.Is(err, engine.ErrUnavailable) {
+	if err != nil && !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatalf("operation with the fault %+v = %v, want no error or ErrUnavailable", f, err)
 	}
 	faulty.Inject(storetest.Fault{})

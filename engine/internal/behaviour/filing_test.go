@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -37,14 +38,14 @@ func TestALoginFilesTenApplicationsADayInADistrict(t *testing.T) {
 	Must(t, err)
 	Must(t, ErrOf(pat.Do(ctx, first.Number, first.Actions[0].ID, nil))) // a withdrawal frees no place
 
-	var errs [len(applications) - 1]error
-	Together(len(errs), func(i int) (engine.Result, error) {
-		_, errs[i] = pat.Apply(ctx, applications[i+1])
+	var results [len(applications) - 1]error
+	Together(len(results), func(i int) (engine.Result, error) {
+		_, results[i] = pat.Apply(ctx, applications[i+1])
 		return engine.Result{}, nil
 	})
 	refused := 0
-	for _, err := range errs {
-		if errors.Is(err, engine.ErrQuota) {
+	for _, err := range results {
+		if errors.Is(err, errs.ErrQuota) {
 			refused++
 		} else {
 			Must(t, err)
@@ -64,7 +65,7 @@ func TestALoginFilesTenApplicationsADayInADistrict(t *testing.T) {
 
 	// The day is the district's. That of UTC goes on for seven more hours.
 	Must(t, c.Advance(ctx, march(4, 0).Add(-time.Minute)))
-	if _, err := pat.Apply(ctx, permitApplication(t, pat)); !errors.Is(err, engine.ErrQuota) {
+	if _, err := pat.Apply(ctx, permitApplication(t, pat)); !errors.Is(err, errs.ErrQuota) {
 		t.Errorf("before midnight: %v", err)
 	}
 	Must(t, c.Advance(ctx, march(4, 0).Add(time.Minute)))
@@ -79,7 +80,7 @@ func TestThePublicPagesApplyOnlyWhereTheDistrictLetsThem(t *testing.T) {
 	citizen := login(c, view.Service{Name: auth.PublicPages, ForApplicants: true}, "citizen")
 	wantDenied := func(when string) {
 		t.Helper()
-		if _, err := citizen.Apply(ctx, permitApplication(t, citizen)); !errors.Is(err, engine.ErrDenied) {
+		if _, err := citizen.Apply(ctx, permitApplication(t, citizen)); !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("%s: Apply = %v, want ErrDenied", when, err)
 		}
 	}

@@ -121,7 +121,7 @@ func TestEveryWayToWriteAnInputIsTheSameCommand(t *testing.T) {
 
 	for key, value := range map[string]any{"size": 4, "form": engine.OnPaper, "phone": map[string]any{}} {
 		retry.Command = WithInput(PermitOpening("one").Command, key, value)
-		if _, err := c.OpenCase(t.Context(), retry); !errors.Is(err, engine.ErrConflict) {
+		if _, err := c.OpenCase(t.Context(), retry); !errors.Is(err, errs.ErrConflict) {
 			t.Errorf("another %s: %v", key, err)
 		}
 	}

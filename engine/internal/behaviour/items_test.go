@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -49,7 +49,7 @@ func TestNoNodeReliesOnWhatIsKnownToBeChanged(t *testing.T) {
 				t.Errorf("%s's second request: %v, %v", officer, s.Calls(), err)
 			}
 			end(token.ID)
-			if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, engine.ErrUnauthenticated) {
+			if _, err := door.AuthenticateToken(ctx, token.Secret); !errors.Is(err, errs.ErrUnauthenticated) {
 				t.Errorf("%s's request after the end: %v", officer, err)
 			}
 		}

@@ -37,7 +37,7 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		}
 		other := keyed(key)
 		other.Input["size"] = "4"
-		if _, err := an.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) || !strings.Contains(err.Error(), key) {
+		if _, err := an.OpenCase(t.Context(), other); !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), key) {
 			t.Errorf("%s with other content: %v", key, err)
 		}
 		for _, client := range []*engine.Client{an, c.Operator()} {
@@ -58,7 +58,7 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 		if err != nil || seenBy(t, holder, key).Key != c.Row("ward", first.Case).Key {
 			t.Errorf("the public looks up %s: %v", key, err)
 		}
-		if _, err := c.As(view.Identity{District: "police", Officer: "dung"}).Case(t.Context(), key); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := c.As(view.Identity{District: "police", Officer: "dung"}).Case(t.Context(), key); !errors.Is(err, errs.ErrNotFound) {
 			t.Errorf("another district asks for %s: %v", key, err)
 		}
 	}
@@ -75,13 +75,13 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 	for _, key := range []string{
 		other.Case, other.Number, "WARD-270101-0007", "ward-270101-0007.1", " x", "..", "a\nb", "a\u202eb", "\xff1", strings.Repeat("k", 129),
 	} {
-		if _, err := c.OpenCase(t.Context(), keyed(key)); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.OpenCase(t.Context(), keyed(key)); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("OpenCase with the key %q = %v, want ErrInvalid", key, err)
 		}
 	}
 	both := keyed("PP-1")
 	both.ID = "1"
-	if _, err := c.OpenCase(t.Context(), both); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := c.OpenCase(t.Context(), both); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("with an id: %v", err)
 	}
 }
@@ -102,9 +102,9 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	}
 	service := view.Identity{District: "ward", Officer: "binh", Service: &portal, Channel: auth.WithToken}
 	for _, ref := range []string{"0001", "02-0001", first.Case[:8]} {
-		expect("a program", by(""), ref, engine.ErrNotFound)
-		expect("the operator", c.Operator(), ref, engine.ErrNotFound)
-		expect("a service", c.As(service), ref, engine.ErrNotFound)
+		expect("a program", by(""), ref, errs.ErrNotFound)
+		expect("the operator", c.Operator(), ref, errs.ErrNotFound)
+		expect("a service", c.As(service), ref, errs.ErrNotFound)
 	}
 	expect("a token", by(auth.WithToken), "0001", nil)
 	if id, err := by("").Resolve(ctx, errs.NounCase, engine.Scope{}, "0001"); err != nil || id != first.Case {
@@ -115,14 +115,14 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	o.At = time.Time{}
 	_, err := c.OpenCase(ctx, o)
 	Must(t, err)
-	expect("a token among keys", by(auth.WithToken), "0001", engine.ErrNotFound)
+	expect("a token among keys", by(auth.WithToken), "0001", errs.ErrNotFound)
 	expect("a person", by(auth.SignedIn), "0001", nil)
 	o.Key = "0001"
 	_, err = c.OpenCase(ctx, o)
 	Must(t, err)
-	expect("a person who may mean either", by(auth.SignedIn), "0001", engine.ErrInvalid)
+	expect("a person who may mean either", by(auth.SignedIn), "0001", errs.ErrInvalid)
 	expect("a token with its key", by(auth.WithToken), "0001", nil)
-	expect("a mistyped officer", c.AsOfficer("ward", "ann"), "0001", engine.ErrDenied)
+	expect("a mistyped officer", c.AsOfficer("ward", "ann"), "0001", errs.ErrDenied)
 
 	rival := portal
 	rival.Name = "rival"
@@ -130,11 +130,11 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	application := permitApplication(t, pat)
 	application.Key = "PP-1"
 	Must(t, ErrOf(pat.Apply(ctx, application)))
-	if r, err := login(c, rival, "pat").Apply(ctx, application); !errors.Is(err, engine.ErrConflict) {
+	if r, err := login(c, rival, "pat").Apply(ctx, application); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("another service got %s: %v", r.Number, err)
 	}
 	application.Key = first.Case
-	if _, err := pat.Apply(ctx, application); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := pat.Apply(ctx, application); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("the id of a case that they cannot see, as a key: %v", err)
 	}
 }
@@ -150,7 +150,7 @@ func TestAnErasureDoesNotFreeAKey(t *testing.T) {
 	Must(t, err)
 	other := keyed("PP-1")
 	other.Actor, other.Input["name"] = "binh", "Somebody Else"
-	if r, err := c.OpenCase(t.Context(), other); !errors.Is(err, engine.ErrConflict) {
+	if r, err := c.OpenCase(t.Context(), other); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("another application was taken for a retry: %+v, %v", r, err)
 	}
 }
@@ -175,11 +175,11 @@ func TestKeysSurviveAMerger(t *testing.T) {
 	if r, err := city.Do(t.Context(), "PP-1", engine.Command{Event: "pass", Actor: "an", At: later.At}); err != nil || r.Case != first.Case {
 		t.Errorf("moved: %+v, %v", r, err)
 	}
-	if _, err := city.Case(t.Context(), "PP-2"); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "hamlet-260302-0001") {
+	if _, err := city.Case(t.Context(), "PP-2"); !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "hamlet-260302-0001") {
 		t.Errorf("a key that both had: %v", err)
 	}
 	later.Key = "PP-2"
-	if _, err := city.OpenCase(t.Context(), later); !errors.Is(err, engine.ErrConflict) {
+	if _, err := city.OpenCase(t.Context(), later); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("a third case with that key: %v", err)
 	}
 	c.CheckAudit()
@@ -211,7 +211,7 @@ func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
 func TestPunctuationIsNoPartOfAnID(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
-	for ref, want := range map[string]error{id[:8]: nil, "----": engine.ErrNotFound, id[:1] + "---": engine.ErrNotFound} {
+	for ref, want := range map[string]error{id[:8]: nil, "----": errs.ErrNotFound, id[:1] + "---": errs.ErrNotFound} {
 		if _, err := c.Operator().Resolve(t.Context(), errs.NounCase, engine.Scope{}, ref); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", ref, err, want)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
@@ -35,7 +36,7 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	broken := AnotherNode(t, &tornStore{Store: c.Store, left: 1}, nil)
-	if _, err := broken.TryLoad(MergedWard, admin.LoadOptions{}); !errors.Is(err, engine.ErrUnavailable) {
+	if _, err := broken.TryLoad(MergedWard, admin.LoadOptions{}); !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatalf("the second register took it: %v", err)
 	}
 	if d, err := c.District(t.Context()); err != nil || d.ContinuedBy != "" {
@@ -68,11 +69,11 @@ func TestTheAuthorOfAFileServedBeforeIt(t *testing.T) {
 		}
 	}
 	withHoa := func(file string) string { return strings.Replace(file, "an: [desk]", "hoa: [desk], an: [desk]", 1) }
-	load("hoa", withHoa(Ward), engine.ErrInvalid) // a newcomer
+	load("hoa", withHoa(Ward), errs.ErrInvalid) // a newcomer
 	load("an", withHoa(Ward), nil)
 	load("hoa", Ward, nil) // she signs her own leaving
-	load("hoa", withHoa(Ward), engine.ErrInvalid)
-	load("hoa", withHoa(MergedWard), engine.ErrInvalid)
+	load("hoa", withHoa(Ward), errs.ErrInvalid)
+	load("hoa", withHoa(MergedWard), errs.ErrInvalid)
 	load("an", withHoa(MergedWard), nil)
 	load("hoa", strings.Replace(withHoa(Ward), "district: ward", "district: new", 1), nil) // nobody served there before
 }

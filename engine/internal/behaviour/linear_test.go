@@ -84,9 +84,9 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	switch {
 	case errors.As(err, &r):
 		return modelResult{kind: string(r.Detail.Code)}, nil
-	case errors.Is(err, engine.ErrNotFound):
+	case errors.Is(err, errs.ErrNotFound):
 		return modelResult{kind: gotNothing}, nil
-	case errors.Is(err, engine.ErrUnavailable) && isPastDeadline(ctx):
+	case errors.Is(err, errs.ErrUnavailable) && isPastDeadline(ctx):
 		return modelResult{kind: gotUnknown}, nil
 	case err != nil:
 		return modelResult{}, err
@@ -113,7 +113,7 @@ func baseAt(ctx context.Context, c *City, w modelCall) string {
 func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 	if w.actor == "an" {
 		v, err := c.Case(ctx, w.c)
-		if errors.Is(err, engine.ErrNotFound) {
+		if errors.Is(err, errs.ErrNotFound) {
 			return modelResult{kind: gotNothing}, nil
 		}
 		return modelResult{gotCase, v.Seq, Deref(Deref(v.Holder).Officer)}, err

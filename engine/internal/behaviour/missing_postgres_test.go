@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
@@ -179,7 +180,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 			answersWithinASecond(t, c, outage[how], 1, up[:2]...)
 
 			began := time.Now()
-			if _, err := auth.AuthenticateToken(t.Context(), token.Secret); !errors.Is(err, engine.ErrUnavailable) || time.Since(began) > time.Second {
+			if _, err := auth.AuthenticateToken(t.Context(), token.Secret); !errors.Is(err, errs.ErrUnavailable) || time.Since(began) > time.Second {
 				t.Errorf("a request for a ward that is down ends after %s with %v", time.Since(began), err)
 			}
 			doc, err := report.For(c.Operator()).Overview(t.Context(), report.OverviewQuery{})

@@ -65,7 +65,7 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	Must(t, err)
 	_, err = clerk.Case(ctx, opened.Case)
 	Must(t, err)
-	if _, err = clerk.Case(ctx, "no-such-case"); !errors.Is(err, engine.ErrNotFound) {
+	if _, err = clerk.Case(ctx, "no-such-case"); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("%s: an unknown case: %v", district, err)
 	}
 	for _, q := range []view.Query{{}, {Mine: "an"}, {Text: "tran thi"}} {
@@ -149,12 +149,12 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					namesWhatItLacks(t, c.Operator())
 					namesWhatItLacks(t, c.As(view.Identity{District: "ward", Officer: "em"}).InDistrict(""))
 					_, err = c.Operator().Resolve(ctx, errs.NounCase, engine.Scope{}, "0002")
-					if !errors.Is(err, engine.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
+					if !errors.Is(err, errs.ErrUnavailable) || !strings.Contains(err.Error(), "police") {
 						t.Errorf("the end of a number, which may be the police's too: %v", err)
 					}
 					short, cancel := context.WithTimeout(ctx, time.Second)
 					defer cancel()
-					if _, err := c.InDistrict("police").Cases(short, view.Query{}); !errors.Is(err, engine.ErrUnavailable) {
+					if _, err := c.InDistrict("police").Cases(short, view.Query{}); !errors.Is(err, errs.ErrUnavailable) {
 						t.Errorf("the police's own list: %v", err)
 					}
 

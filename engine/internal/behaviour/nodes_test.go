@@ -361,7 +361,7 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 			time.Sleep(3 * time.Second)
 			_, err := c.Do(t.Context(), id, claim)
 			var e *errs.Error
-			if !errors.Is(err, engine.ErrUnavailable) || !errors.As(err, &e) || !strings.Contains(e.Text().VI, "đồng hồ") {
+			if !errors.Is(err, errs.ErrUnavailable) || !errors.As(err, &e) || !strings.Contains(e.Text().VI, "đồng hồ") {
 				t.Errorf("clocks %s apart: %v", ahead, err)
 			}
 		}
@@ -377,7 +377,7 @@ func TestClocksTooFarApartDecideNothing(t *testing.T) {
 			t.Errorf("a reading of 7 s: %v", err)
 		}
 		time.Sleep(5 * time.Second)
-		if _, err := c.Do(t.Context(), id, claim); !errors.Is(err, engine.ErrUnavailable) {
+		if _, err := c.Do(t.Context(), id, claim); !errors.Is(err, errs.ErrUnavailable) {
 			t.Errorf("a reading of 12 s: %v", err)
 		}
 		own, err := engine.Open(t.Context(), engine.Config{

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -45,7 +46,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 		{"nowhere", "", "certified-copy"}, {"ward", "", "nothing"}, {"ward", "", ""},
 		{"ward", "01990000-0000-7000-8000-000000000001", ""}, {"ward", "x", ""},
 	} {
-		if list, err := ask(q[0], q[1], q[2]); !errors.Is(err, engine.ErrNotFound) {
+		if list, err := ask(q[0], q[1], q[2]); !errors.Is(err, errs.ErrNotFound) {
 			t.Errorf("Options for district, case and procedure %q = %+v, %v; want ErrNotFound", q, list, err)
 		}
 	}

@@ -164,7 +164,7 @@ func TestTheSlipsOfAChildAreForTheApplicantsOwnCase(t *testing.T) {
 // With the applicant's code, the asked office could read their case and upload documents in their name.
 func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
-	if got, err := c.AsOfficer("police", "dung").ReceiptCode(t.Context(), c.child(0)); !errors.Is(err, engine.ErrDenied) {
+	if got, err := c.AsOfficer("police", "dung").ReceiptCode(t.Context(), c.child(0)); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("the child's officer gets %+v, %v", got, err)
 	}
 	if got, err := c.police.ReceiptCode(t.Context(), c.child(0)); err != nil || got != c.receipt {
@@ -179,7 +179,7 @@ func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
 	derived, err := call.ReceiptCode(ctx, childAlone)
 	Must(t, err)
 	for _, number := range []string{c.receipt.Number, c.receipt.Number + ".1"} {
-		if _, err := applicant.WithReceipt(t.Context(), c.Engine, number, derived); !errors.Is(err, engine.ErrUnauthenticated) {
+		if _, err := applicant.WithReceipt(t.Context(), c.Engine, number, derived); !errors.Is(err, errs.ErrUnauthenticated) {
 			t.Errorf("%s, with the child's code: %v", number, err)
 		}
 	}
@@ -212,11 +212,11 @@ func TestTwoChildrenAreAnsweredOneAtATime(t *testing.T) {
 	for _, err := range failures {
 		if err == nil {
 			accepted++
-		} else if !errors.Is(err, engine.ErrConflict) || errors.As(err, new(*errs.RefusedError)) {
+		} else if !errors.Is(err, errs.ErrConflict) || errors.As(err, new(*errs.RefusedError)) {
 			t.Errorf("another answer at the same time: %v", err)
 		}
 	}
-	if _, err := c.send(first); !errors.Is(err, engine.ErrConflict) || accepted != 1 {
+	if _, err := c.send(first); !errors.Is(err, errs.ErrConflict) || accepted != 1 {
 		t.Errorf("%d accepted, and a later answer: %v", accepted, err)
 	}
 
@@ -332,7 +332,7 @@ func TestALookupOutlastsTheDistrictOfAChild(t *testing.T) {
 		if down := c.lookUp(); !down.Incomplete || seen.Incomplete || down.Promised == nil {
 			t.Errorf("lookup while police is down = %+v (incomplete before: %t), want a promised date, and incomplete only now", down, seen.Incomplete)
 		}
-		if _, err := c.sendInput(seen.Asks[0], scans); !errors.Is(err, engine.ErrUnavailable) {
+		if _, err := c.sendInput(seen.Asks[0], scans); !errors.Is(err, errs.ErrUnavailable) {
 			t.Errorf("an upload: %v", err)
 		}
 		s.Inject(storetest.Fault{})
@@ -375,7 +375,7 @@ func TestOnlyThoseWhoHandOutAReceiptGetItsCode(t *testing.T) {
 		district, officer, _ := strings.Cut(who, "/")
 		client := c.AsOfficer(district, officer).InDistrict("ward")
 		receipt, err := client.ReceiptCode(t.Context(), id)
-		if (receipt.Code != "") != getsCode || errors.Is(err, engine.ErrDenied) == getsCode {
+		if (receipt.Code != "") != getsCode || errors.Is(err, errs.ErrDenied) == getsCode {
 			t.Errorf("ReceiptCode for %s = %q, %v; want a code: %t, or else ErrDenied", who, receipt.Code, err, getsCode)
 		}
 		slip, err := client.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -84,7 +85,7 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 	}
 
 	paid := engine.Command{Event: "paid", Base: a.CaseOf("ward", a.search).Base, Input: map[string]any{"fee_paid": 15}}
-	if _, err := a.program("post").Do(ctx, a.search, paid); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := a.program("post").Do(ctx, a.search, paid); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the program of another task: %v", err)
 	}
 	for _, paid.Actor = range []string{engine.ActorApplicant, "ada"} {
@@ -127,7 +128,7 @@ func TestTheBankReadsTheFeeButNoNoteOrDocument(t *testing.T) {
 			t.Errorf("the bank reads %q", entry.ReasonText)
 		}
 	}
-	if _, err := bank.Attachment(ctx, a.search, "invoice"); !errors.Is(err, engine.ErrDenied) {
+	if _, err := bank.Attachment(ctx, a.search, "invoice"); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("a document: %v", err)
 	}
 
@@ -198,7 +199,7 @@ func TestNoWorkerConfirmsAPayment(t *testing.T) {
 		seen = append(seen, c.State)
 		return engine.Command{Event: "paid", Input: map[string]any{"fee_paid": 15}}, nil
 	}
-	if err := chargedSearch(t).Work(ctx, "payment", worker); !errors.Is(err, engine.ErrInvalid) {
+	if err := chargedSearch(t).Work(ctx, "payment", worker); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("a worker for a payment: %v", err)
 	}
 

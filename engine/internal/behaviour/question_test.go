@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -195,17 +196,17 @@ func TestTheAskerOpensOnlyTheAnswerToTheQuestion(t *testing.T) {
 	}
 
 	for id, name := range map[string]string{q.parent: strings.Replace(ref, "opinion", "plan", 1), request: "opinion"} {
-		if _, err := chi.Attachment(t.Context(), id, name); !errors.Is(err, engine.ErrNotFound) {
+		if _, err := chi.Attachment(t.Context(), id, name); !errors.Is(err, errs.ErrNotFound) {
 			t.Errorf("%s opens with the error %v, want ErrNotFound", name, err)
 		}
 	}
 	if files := q.shownTo("ward", "chi", q.parent).ForApplicant(nil).Children[0].AnswerFiles; len(files) > 0 {
 		t.Errorf("the applicant is offered %+v", files)
 	}
-	q.mustWithhold("dung", ref, engine.ErrDenied)
+	q.mustWithhold("dung", ref, errs.ErrDenied)
 
 	q.erase("brigade", "hoa", request, "opinion")
-	q.mustWithhold("chi", ref, engine.ErrNotFound)
+	q.mustWithhold("chi", ref, errs.ErrNotFound)
 	q.CheckAudit()
 }
 
@@ -216,10 +217,10 @@ func TestAWithdrawnAnswerToAQuestionLeavesNoFile(t *testing.T) {
 
 	Must(t, q.do("brigade", request, engine.Command{Event: engine.Reopen, Actor: "an"}))
 	Must(t, q.do("brigade", request, engine.Command{Event: engine.Confirm, Actor: "hoa"}))
-	q.mustWithhold("chi", ref, engine.ErrNotFound)
+	q.mustWithhold("chi", ref, errs.ErrNotFound)
 
 	Must(t, q.do("brigade", request, engine.Command{Event: "agree", Actor: "an"}))
-	q.mustWithhold("chi", ref, engine.ErrNotFound)
+	q.mustWithhold("chi", ref, errs.ErrNotFound)
 }
 
 func TestAQuestionInAnUnreachableDistrictSaysSo(t *testing.T) {
@@ -235,5 +236,5 @@ func TestAnUnreachableAnswerToAQuestionLeavesTheCaseReadable(t *testing.T) {
 	q := newQuestioning(t, "safety", "answers: [ward]\n")
 	ref := q.objectWithFile()
 	q.store.Inject(storetest.Fault{District: "brigade"})
-	q.mustWithhold("chi", ref, engine.ErrUnavailable)
+	q.mustWithhold("chi", ref, errs.ErrUnavailable)
 }

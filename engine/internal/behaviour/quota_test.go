@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/procedures"
 )
@@ -30,7 +31,7 @@ func TestUploadsHaveAQuota(t *testing.T) {
 		return p
 	}
 	scan := upload("an", 600<<10, nil)
-	upload("an", 600<<10, engine.ErrQuota)
+	upload("an", 600<<10, errs.ErrQuota)
 	upload("binh", 600<<10, nil)
 
 	o := PermitOpening("")
@@ -40,7 +41,7 @@ func TestUploadsHaveAQuota(t *testing.T) {
 	for range 512 { // what was handed in does not count
 		upload("an", 1, nil)
 	}
-	upload("an", 1, engine.ErrQuota)
+	upload("an", 1, errs.ErrQuota)
 	ahead = 25 * time.Hour
 	upload("an", 1<<20, nil)
 }
@@ -52,16 +53,16 @@ func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
 	for i := range 51 {
 		ids = append(ids, c.Open(fmt.Sprint(i)).Case)
 	}
-	if err := an.SaveDraft(ctx, ids[0], "invented", form); !errors.Is(err, engine.ErrInvalid) {
+	if err := an.SaveDraft(ctx, ids[0], "invented", form); !errors.Is(err, errs.ErrInvalid) {
 		t.Error("under an invented event:", err)
 	}
-	if err := an.SaveDraft(ctx, ids[0], "consult", map[string][]string{"a": {strings.Repeat("x", 1<<20)}}); !errors.Is(err, engine.ErrInvalid) {
+	if err := an.SaveDraft(ctx, ids[0], "consult", map[string][]string{"a": {strings.Repeat("x", 1<<20)}}); !errors.Is(err, errs.ErrInvalid) {
 		t.Error("of a megabyte:", err)
 	}
 	for _, id := range ids[:50] {
 		Must(t, an.SaveDraft(ctx, id, "consult", form))
 	}
-	if err := an.SaveDraft(ctx, ids[50], "consult", form); !errors.Is(err, engine.ErrQuota) {
+	if err := an.SaveDraft(ctx, ids[50], "consult", form); !errors.Is(err, errs.ErrQuota) {
 		t.Error("one too many:", err)
 	}
 	Must(t, an.SaveDraft(ctx, ids[0], "consult", form))
@@ -92,7 +93,7 @@ func TestAnApplicantsFiledUploadsCountForADay(t *testing.T) {
 	for range 511 { // each counts as a 512th of the quota
 		Must(t, upload())
 	}
-	if err := upload(); !errors.Is(err, engine.ErrQuota) {
+	if err := upload(); !errors.Is(err, errs.ErrQuota) {
 		t.Errorf("Upload after one filed and 511 waiting files = %v, want ErrQuota", err)
 	}
 	ahead = 25 * time.Hour
@@ -107,7 +108,7 @@ func TestALowDiskStopsOnlyApplicants(t *testing.T) {
 	}, ProcedureTexts["permit"])
 
 	_, err := login(c, portal, "pat").Upload(t.Context(), "scan.pdf", scan)
-	if !errors.Is(err, engine.ErrQuota) || scan.Len() == 0 {
+	if !errors.Is(err, errs.ErrQuota) || scan.Len() == 0 {
 		t.Errorf("the applicant's Upload = %v with %d bytes unread, want ErrQuota before the end", err, scan.Len())
 	}
 	Must(t, ErrOf(c.AsOfficer("ward", "an").Upload(t.Context(), strings.NewReader(scanOfPaper))))

@@ -30,7 +30,7 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 			lost, won = 1, 0
 		}
 		var r *errs.RefusedError
-		if !errors.Is(failures[lost], engine.ErrConflict) || !errors.As(failures[lost], &r) {
+		if !errors.Is(failures[lost], errs.ErrConflict) || !errors.As(failures[lost], &r) {
 			t.Fatalf("round %d: %v", round, failures[lost])
 		}
 		if since := r.Detail.Since; len(since) != 1 || since[0].Actor != who[won] || since[0].Command != answers[won].Command {

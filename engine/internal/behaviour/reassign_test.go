@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -52,7 +53,7 @@ func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
 	if l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 0, 1); l.seenBy("son").Seq != seq {
 		t.Error("a repeat wrote an entry")
 	}
-	if _, err := l.AsOfficer("ward", "son").Reassign(t.Context(), engine.Reassignment{From: "an", To: "an"}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := l.AsOfficer("ward", "son").Reassign(t.Context(), engine.Reassignment{From: "an", To: "an"}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("to the holder: %v", err)
 	}
 	l.CheckAudit()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -164,7 +165,7 @@ func TestWhichVersionsTakeAnEarlierReceipt(t *testing.T) {
 	want("2026-03-05T09:00", 3, false)
 	withdrawLicence(c, 0)
 	want("2026-03-04T09:00", 3, false)
-	if _, err := c.OpenCase(t.Context(), receivedOn("2026-03-09T08:00", march(9, 9))); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.OpenCase(t.Context(), receivedOn("2026-03-09T08:00", march(9, 9))); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("received after the procedure was abolished: %v", err)
 	}
 	c.CheckAudit()
@@ -186,7 +187,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday))
 	first := mustOpen(c, opening("HS-77", "", 3))
 	mustVoid(c, "HS-77", march(2, 10))
-	if _, err := c.OpenCase(t.Context(), opening("HS-77", "", 4)); !errors.Is(err, engine.ErrConflict) {
+	if _, err := c.OpenCase(t.Context(), opening("HS-77", "", 4)); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("without naming the voided case: %v", err)
 	}
 	wantNotice := func(want string) {
@@ -204,7 +205,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	wantReplay(opening("HS-77", "", 3), first)
 	wantReplay(opening("HS-77", "HS-77", 4), second)
 	for _, follows := range []string{"HS-77", first} {
-		if _, err := c.OpenCase(t.Context(), opening("HS-77", follows, 5)); !errors.Is(err, engine.ErrConflict) {
+		if _, err := c.OpenCase(t.Context(), opening("HS-77", follows, 5)); !errors.Is(err, errs.ErrConflict) {
 			t.Errorf("a second replacement: %v", err)
 		}
 	}

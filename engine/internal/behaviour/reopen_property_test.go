@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -28,7 +29,7 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 			case "child":
 				n := rapid.IntRange(0, len(f.parent().Children)-1).Draw(r, "child")
 				err := f.tryInChild(n, oneOf(w, "move", "agree", engine.Reopen, "agree", "object"), w.now)
-				if !errors.Is(err, engine.ErrRefused) {
+				if !errors.Is(err, errs.ErrRefused) {
 					w.must(err)
 				}
 				if oneOf(w, "deliver", true, true, false) {

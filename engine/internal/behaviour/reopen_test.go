@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -285,7 +286,7 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	}
 	o.Input[engine.KeyReason] = "mất điện"
 	for _, o.Received = range []string{"2026-03-12T09:00", "0206-03-04T09:00", "yesterday"} {
-		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrRefused) && !errors.Is(err, engine.ErrInvalid) || len(c.Rows("ward")) > 0 {
+		if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, errs.ErrRefused) && !errors.Is(err, errs.ErrInvalid) || len(c.Rows("ward")) > 0 {
 			t.Fatalf("received %s: %v", o.Received, err)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
@@ -117,7 +118,7 @@ func (l *country) load(w *township) error {
 			l.Fatal(err)
 		}
 		_, err := admin.For(e.Operator()).LoadDistricts(l.Context(), []source.File{DistrictFile(w.file())}, admin.LoadOptions{})
-		if errors.Is(err, engine.ErrInvalid) {
+		if errors.Is(err, errs.ErrInvalid) {
 			return err
 		}
 		if err != nil {

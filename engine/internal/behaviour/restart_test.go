@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/procedures"
@@ -100,7 +101,7 @@ func playCases(t *testing.T, node func() *City) {
 			cmd = inChild[random.IntN(len(inChild))]
 		}
 		cmd.ID = fmt.Sprint("command ", step)
-		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, engine.ErrRefused) {
+		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, errs.ErrRefused) {
 			t.Fatalf("step %d, %s: %v", step, cmd.Event, err)
 		}
 	}

@@ -40,7 +40,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 		try := func(want bool, who view.Identity, district, officer string) {
 			t.Helper()
 			err := c.As(who).InDistrict(district).Can(t.Context(), r.Operation, officer)
-			if want != (err == nil) || !want && !errors.Is(err, engine.ErrDenied) {
+			if want != (err == nil) || !want && !errors.Is(err, errs.ErrDenied) {
 				t.Errorf("%s, %s, of %q in %q: %v, want %v", r.Operation, who.Officer, officer, district, err, want)
 			}
 		}
@@ -64,7 +64,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 		try(r.Auditor >= auth.ReachDistrict, view.Identity{District: "province", Officer: "huong"}, "ward", "")
 		try(everywhere, view.Identity{District: "province", Officer: "khoa"}, "ward", "")
 		try(false, view.Identity{District: "province", Officer: "an"}, "ward", "") // An has no post there
-		if err := c.As(view.Identity{}).InDistrict("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, engine.ErrUnauthenticated) {
+		if err := c.As(view.Identity{}).InDistrict("ward").Can(t.Context(), r.Operation, ""); !errors.Is(err, errs.ErrUnauthenticated) {
 			t.Errorf("%s, nobody: %v", r.Operation, err)
 		}
 	}
@@ -74,7 +74,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 func TestWhatConcernsAllDistricts(t *testing.T) {
 	c := StaffedCity(t)
 	gam := c.AsOfficer("ward", "gam")
-	if err := gam.Can(t.Context(), auth.OpProcedurePublish, ""); !errors.Is(err, engine.ErrDenied) {
+	if err := gam.Can(t.Context(), auth.OpProcedurePublish, ""); !errors.Is(err, errs.ErrDenied) {
 		t.Error("an administrator of one district publishes for all:", err)
 	}
 	c.Load(Replaced(Inspectorate, "roles: {}", `roles: {administrator: ["ward:control"]}`))
@@ -134,7 +134,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 			v, err := client.Case(t.Context(), id)
 			found, searchErr := client.Cases(t.Context(), view.Query{Text: "nguyen van"})
 			seesNone := officer == "gam" || officer == "khoa"
-			if seesNone != errors.Is(err, engine.ErrNotFound) || seesNone != errors.Is(searchErr, engine.ErrDenied) {
+			if seesNone != errors.Is(err, errs.ErrNotFound) || seesNone != errors.Is(searchErr, errs.ErrDenied) {
 				t.Errorf("%s: Case = %v, Cases = %v; want ErrNotFound and ErrDenied: %t", who, err, searchErr, seesNone)
 			}
 			if v.IsReadable {

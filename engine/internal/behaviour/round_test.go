@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -151,7 +152,7 @@ func TestADistrictFindsARequestFromElsewhereByItsNumber(t *testing.T) {
 
 	_, err := c.InDistrict("police").Case(t.Context(), asking.Children[0].Number)
 	Must(t, err)
-	if _, err := c.InDistrict("police").Case(t.Context(), asking.Number); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.InDistrict("police").Case(t.Context(), asking.Number); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the asking case: got %v, want ErrNotFound", err)
 	}
 }

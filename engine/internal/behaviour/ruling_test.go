@@ -168,7 +168,7 @@ func openPermitFrom(t *testing.T, files func(name string) ([]byte, error)) (*Cit
 
 func TestOnlyAReaderRulesInAConfidentialCase(t *testing.T) {
 	c, id := openPermitFrom(t, confidentialFile)
-	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the chair, who is no reader: %v", err)
 	}
 }
@@ -181,7 +181,7 @@ func TestAMoveMayBeCalledRule(t *testing.T) {
 	if made := c.MustDo(id, engine.Rule, "an", time.Time{}); entryOf(made).Kind != casefile.Stayed {
 		t.Errorf("the entry is of the kind %s", entryOf(made).Kind)
 	}
-	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, engine.ErrRefused) {
+	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, errs.ErrRefused) {
 		t.Errorf("a ruling in that state: %v", err)
 	}
 }

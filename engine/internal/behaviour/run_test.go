@@ -86,7 +86,7 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 		if err := c.Store.Advance(t.Context(), Monday.AddDate(0, 0, 3)); err != nil {
 			t.Fatal(err)
 		}
-		if err := e.RunOnce(t.Context()); !errors.Is(err, engine.ErrCorrupt) {
+		if err := e.RunOnce(t.Context()); !errors.Is(err, errs.ErrCorrupt) {
 			t.Errorf("RunOnce: %v", err)
 		}
 		if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired flagged" {
@@ -194,11 +194,11 @@ func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
 }
 
 func TestConfigIsChecked(t *testing.T) {
-	if _, err := engine.Open(t.Context(), engine.Config{}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := engine.Open(t.Context(), engine.Config{}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("no store: %v", err)
 	}
 	s := memory.New(memory.Config{})
-	if _, err := engine.Open(t.Context(), engine.Config{Store: s, Poll: -1}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := engine.Open(t.Context(), engine.Config{Store: s, Poll: -1}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("poll: %v", err)
 	}
 	e, err := engine.Open(t.Context(), engine.Config{
@@ -210,11 +210,11 @@ func TestConfigIsChecked(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = e.Operator().InDistrict("ward").OpenCase(t.Context(), engine.Opening{Command: engine.Command{At: Monday}})
-	if !errors.Is(err, engine.ErrInvalid) {
+	if !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("an instant on a real clock: %v", err)
 	}
 	_, err = e.Operator().InDistrict("ward").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})
-	if known, ok := errors.AsType[*errs.Error](err); !ok || known.Kind != engine.ErrNotFound || known.Noun != errs.NounDistrict {
+	if known, ok := errors.AsType[*errs.Error](err); !ok || known.Kind != errs.ErrNotFound || known.Noun != errs.NounDistrict {
 		t.Errorf("no district: %v", err)
 	}
 }

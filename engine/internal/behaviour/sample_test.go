@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -65,7 +66,7 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 		"of what can be moved": {AnyOverdue: true, Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: sealed.UpTo}}},
 		"beyond the log":       {Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: map[string]int64{"ward": 1000}}}},
 	} {
-		if _, err := c.InDistrict("ward").Cases(ctx, q); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.InDistrict("ward").Cases(ctx, q); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("a sample %s: %v", name, err)
 		}
 	}

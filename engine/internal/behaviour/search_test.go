@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -102,7 +103,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	check(plot("elm lane"))
 	check(plot("§"), sign)
 	for _, field := range []string{"size", "plott", "plo", ""} {
-		if _, err := c.Cases(ctx, view.Query{Values: map[string]string{"plot": "§", field: "1"}}); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.Cases(ctx, view.Query{Values: map[string]string{"plot": "§", field: "1"}}); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("a search by the field %q: %v", field, err)
 		}
 	}
@@ -144,7 +145,7 @@ func TestAWorkListCannotBeSearched(t *testing.T) {
 	alice := c.AsOfficer("borough", "alice")
 
 	for _, query := range []view.Query{{Mine: "alice", Text: "L-1"}, {Mine: "alice", IDs: []string{}}} {
-		if _, err := alice.Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := alice.Cases(t.Context(), query); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("Cases with Mine, Text %q and IDs %#v = %v, want ErrInvalid", query.Text, query.IDs, err)
 		}
 	}

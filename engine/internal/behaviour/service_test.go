@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -186,7 +187,7 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 		_, readErr := other.Case(ctx, filed.Number)
 		_, moveErr := other.Do(ctx, filed.Number, withdraw, nil)
 		list, err := other.Cases(ctx)
-		if !errors.Is(readErr, engine.ErrNotFound) || !errors.Is(moveErr, engine.ErrNotFound) || err != nil || len(list.Cases) > 0 {
+		if !errors.Is(readErr, errs.ErrNotFound) || !errors.Is(moveErr, errs.ErrNotFound) || err != nil || len(list.Cases) > 0 {
 			t.Errorf("%s: %v, %v, %v, %d cases", name, readErr, moveErr, err, len(list.Cases))
 		}
 		if own, err := other.Apply(ctx, withID(other)); err != nil || own.Number == filed.Number {
@@ -199,7 +200,7 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 
 	worker := portal
 	worker.Tasks = []string{"check"}
-	if _, err := through(p.City, worker, "").OpenCase(ctx, engine.Opening{Procedure: "permit"}); !errors.Is(err, engine.ErrDenied) {
+	if _, err := through(p.City, worker, "").OpenCase(ctx, engine.Opening{Procedure: "permit"}); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("for nobody: %v", err)
 	}
 
@@ -220,7 +221,7 @@ func TestAnErasedApplicantNoLongerOwnsTheCase(t *testing.T) {
 	if list, err := pat.Cases(t.Context()); err != nil || len(list.Cases) > 0 {
 		t.Errorf("their list: %+v, %v", list, err)
 	}
-	if _, err := pat.Case(t.Context(), number); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := pat.Case(t.Context(), number); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the case: %v", err)
 	}
 	p.CheckAudit()
@@ -338,7 +339,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 		"an officer without the grant": do(narrow, "chi", "sign"), "an applicant without it": ErrOf(login(p.City, narrow, "pat").Cases(t.Context())),
 		"nobody": do(trusted, "", "sign"), "an audit as a head": through(p.City, trusted, "dung").Can(t.Context(), auth.OpAudit, ""),
 	} {
-		if !errors.Is(err, engine.ErrDenied) {
+		if !errors.Is(err, errs.ErrDenied) {
 			t.Errorf("%s: the call through a service = %v, want ErrDenied", name, err)
 		}
 	}
@@ -355,7 +356,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	}
 	p.Load(p.file + "leave: [{officer: dung, from: \"2026-03-16\", to: \"2026-03-20\", substitute: chi}]\n")
 	Must(t, p.Advance(t.Context(), probeTime.Add(time.Hour)))
-	if err := do(portal, "chi", engine.Claim); !errors.Is(err, engine.ErrDenied) {
+	if err := do(portal, "chi", engine.Claim); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("a head's substitute: %v", err)
 	}
 	Must(t, do(trusted, "chi", "sign"))
@@ -372,7 +373,7 @@ func TestAServiceDoesNotFollowAMerger(t *testing.T) {
 	c := StaffedCity(t)
 	Must(t, through(c, portal, "binh").Can(t.Context(), auth.OpCaseList, ""))
 	c.Load(Replaced(StaffedWard, "district: ward", "district: town\ncontinues: ward"))
-	if _, err := through(c, portal, "binh").InDistrict("town").Cases(t.Context(), view.Query{}); !errors.Is(err, engine.ErrDenied) {
+	if _, err := through(c, portal, "binh").InDistrict("town").Cases(t.Context(), view.Query{}); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("for an officer: %v", err)
 	}
 

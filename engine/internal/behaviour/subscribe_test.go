@@ -56,7 +56,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	if text, _ := json.Marshal(b.Events); strings.Contains(string(text), "Trần") || strings.Contains(string(text), "Lê") {
 		t.Errorf("personal values in %s", text)
 	}
-	for name, kind := range map[string]error{"mail": engine.ErrConflict, "task:mail": engine.ErrInvalid, "": engine.ErrInvalid} {
+	for name, kind := range map[string]error{"mail": errs.ErrConflict, "task:mail": errs.ErrInvalid, "": errs.ErrInvalid} {
 		if err := up.On(ctx, name, b.Handle); !errors.Is(err, kind) {
 			t.Errorf("On(%q) = %v, want %v", name, err, kind)
 		}
@@ -395,7 +395,7 @@ func TestNoEventIsLostBetweenTwoEngines(t *testing.T) {
 	id := first.Open("").Case
 	first.MustDo(id, "pass", "an", Monday)
 	s.isFailing = true
-	if err := first.RunOnce(ctx); !errors.Is(err, engine.ErrUnavailable) {
+	if err := first.RunOnce(ctx); !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatal(err)
 	}
 	isDown, s.isFailing = false, false
@@ -439,7 +439,7 @@ func TestNoEventIsLostToALateWrite(t *testing.T) {
 	id := first.Open("").Case
 	Must(t, errors.Join(first.RunOnce(ctx), AnotherNode(t, s.Store, nil).Retry(ctx, "mail")))
 	isDown, s.isSlow = false, true
-	if err := first.RunOnce(ctx); !errors.Is(err, engine.ErrUnavailable) {
+	if err := first.RunOnce(ctx); !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatal(err)
 	}
 	isDown = true

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -66,7 +67,7 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 
 	slip, err := c.Slip(ctx, engine.SlipQuery{Kind: "supplement_request", Case: own.Case})
 	Must(t, err)
-	if _, err := applicant.WithReceipt(ctx, c.Engine, other.Number, slip.Code); !errors.Is(err, engine.ErrUnauthenticated) {
+	if _, err := applicant.WithReceipt(ctx, c.Engine, other.Number, slip.Code); !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("another case: %v", err)
 	}
 	holder, err := applicant.WithReceipt(ctx, c.Engine, own.Number, slip.Code)
@@ -110,7 +111,7 @@ func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
 		for range 512 {
 			Must(t, upload(pair[0]))
 		}
-		if err := upload(pair[0]); !errors.Is(err, engine.ErrQuota) || !strings.Contains(err.Error(), "200 MB") {
+		if err := upload(pair[0]); !errors.Is(err, errs.ErrQuota) || !strings.Contains(err.Error(), "200 MB") {
 			t.Errorf("%s, one file too many: %v", name, err)
 		}
 		if err := upload(pair[1]); err != nil {
@@ -151,7 +152,7 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 			t.Errorf("then asked for %+v", second.Documents)
 		}
 		_, err := holder.Do(ctx, a.Number, first.Actions[0].ID, scansFor(t, holder, second))
-		if !errors.Is(err, engine.ErrConflict) {
+		if !errors.Is(err, errs.ErrConflict) {
 			t.Errorf("the answer to the first request, with other files: %v", err)
 		}
 	}
@@ -177,7 +178,7 @@ func TestEverySpellingOfANumberOpensTheReceiptAndSharesItsLimit(t *testing.T) {
 		}
 	}
 	for _, typed := range []string{"0001", "police-260302-0001", "260302-0002", "ố"} {
-		if err := open(typed, receipt.Code); !errors.Is(err, engine.ErrUnauthenticated) {
+		if err := open(typed, receipt.Code); !errors.Is(err, errs.ErrUnauthenticated) {
 			t.Errorf("WithReceipt(%q) = %v, want ErrUnauthenticated", typed, err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -162,7 +163,7 @@ func TestTheNextProcessCompletesAFailedRenewal(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c, old := endedCaseAndCorrection(t, s)
 	s.Inject(storetest.Fault{Op: "Load", Call: 1})
-	if err := c.RunOnce(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
+	if err := c.RunOnce(t.Context()); !errors.Is(err, errs.ErrUnavailable) {
 		t.Fatalf("the renewal did not fail: %v", err)
 	}
 

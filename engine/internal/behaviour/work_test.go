@@ -235,7 +235,7 @@ func TestAMoveCanForbidTakingItBack(t *testing.T) {
 
 func TestAWorkerNeedsItsTask(t *testing.T) {
 	err := taskCity(t).Work(t.Context(), "regsitry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil })
-	if !errors.Is(err, engine.ErrNotFound) || !strings.Contains(err.Error(), "registry") {
+	if !errors.Is(err, errs.ErrNotFound) || !strings.Contains(err.Error(), "registry") {
 		t.Errorf("a mistyped task: %v", err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -127,9 +128,9 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *request, r *rand.Rand) 
 	switch {
 	case err == nil:
 		report(line{What: reportDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.Seq, At: a.At.UnixMicro()})
-	case errors.Is(err, engine.ErrUnavailable): // the node is stopping, so the outcome stays unknown
+	case errors.Is(err, errs.ErrUnavailable): // the node is stopping, so the outcome stays unknown
 		return
-	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict) && !strings.Contains(err.Error(), "a different command"):
+	case errors.Is(err, errs.ErrRefused), errors.Is(err, errs.ErrConflict) && !strings.Contains(err.Error(), "a different command"):
 		report(line{What: reportRefused, ID: o.ID, Seq: int64(tries - 1), Text: err.Error()})
 		return
 	default:
@@ -142,7 +143,7 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *request, r *rand.Rand) 
 	switch b, _, err := n.send(ctx, o, r); {
 	case err == nil:
 		report(line{What: reportAgain, ID: o.ID, District: b.District, Case: b.Case, Seq: b.Seq, At: b.At.UnixMicro()})
-	case !errors.Is(err, engine.ErrUnavailable):
+	case !errors.Is(err, errs.ErrUnavailable):
 		report(line{What: reportBad, ID: o.ID, Text: "accepted before, and sent again: " + err.Error()})
 	}
 }
@@ -152,7 +153,7 @@ func (n *node) send(ctx context.Context, o *request, r *rand.Rand) (a engine.Res
 	for {
 		tries++
 		a, err = n.once(o, r)
-		if !errors.Is(err, engine.ErrUnavailable) || ctx.Err() != nil {
+		if !errors.Is(err, errs.ErrUnavailable) || ctx.Err() != nil {
 			return a, tries, err
 		}
 		pause(ctx, time.Duration(20+r.IntN(150))*time.Millisecond)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -104,7 +105,7 @@ func (n *node) open(ctx context.Context) (*postgres.Store, error) {
 func openWhenAvailable(ctx context.Context, config engine.Config) (*engine.Engine, error) {
 	for {
 		e, err := engine.Open(ctx, config)
-		if !errors.Is(err, engine.ErrUnavailable) || ctx.Err() != nil {
+		if !errors.Is(err, errs.ErrUnavailable) || ctx.Err() != nil {
 			return e, err
 		}
 		pause(ctx, 100*time.Millisecond)

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
@@ -341,7 +342,7 @@ var acts = []attack{
 		o.do(march(10, 9), "Mai first", "an", "grant")
 		o.open(march(10, 10), "Mai anew")
 		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
-		if !errors.Is(err, engine.ErrRefused) || !strings.Contains(err.Error(), "was settled before") {
+		if !errors.Is(err, errs.ErrRefused) || !strings.Contains(err.Error(), "was settled before") {
 			o.Errorf("voiding a new application as a duplicate: %v", err)
 		}
 		o.correct(march(11, 9), "Mai twice", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
@@ -573,7 +574,7 @@ var acts = []attack{
 		for _, name := range []string{"honest", "voided", "reopened", "asked", "absent"} {
 			o.open(march(9, 9), name)
 		}
-		if err := o.attempt(march(11, 9), "absent", "binh", engine.ReceivedEarlier, engine.KeyStated, "2026-03-10T09:00"); !errors.Is(err, engine.ErrRefused) {
+		if err := o.attempt(march(11, 9), "absent", "binh", engine.ReceivedEarlier, engine.KeyStated, "2026-03-10T09:00"); !errors.Is(err, errs.ErrRefused) {
 			o.Errorf("a later receipt: %v", err)
 		}
 		o.do(march(13, 9), "honest", "an", "grant")

@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
@@ -78,7 +79,7 @@ var frauds = []attack{
 		s.start(s.store)
 		doc, err := report.For(s.engine.Operator()).Report(s.Context(), report.ReportQuery{})
 		must(s, err)
-		if !errors.Is(doc.AsOf.Unsettled, engine.ErrCorrupt) {
+		if !errors.Is(doc.AsOf.Unsettled, errs.ErrCorrupt) {
 			s.Errorf("the report is unsettled by %v, want ErrCorrupt", doc.AsOf.Unsettled)
 		}
 		const named = "Incomplete: the data of ward-260302-0001, ward-260302-0002, ward-260302-0003 is damaged"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -52,7 +52,7 @@ func TestASealedSampleStaysTheSameOrFails(t *testing.T) {
 			}
 			got, err := draw(time.Time{}, view.Query{Procedure: "permit"})
 			if x.fails {
-				if !errors.Is(err, engine.ErrConflict) {
+				if !errors.Is(err, errs.ErrConflict) {
 					t.Errorf("drawn %v: %v", got, err)
 				}
 				return

@@ -25,6 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -129,7 +130,7 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	if v, err := audit.VerifyProof(file, archive{"ward": w.seals["ward"][:2]}); err != nil || v.OK {
 		t.Errorf("with a seal that the witness does not have: %+v, %v", v, err)
 	}
-	if _, err := audit.VerifyProof([]byte("{}"), nil); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := audit.VerifyProof([]byte("{}"), nil); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("no proof at all: %v", err)
 	}
 }
@@ -144,7 +145,7 @@ func inOlderFormat(t testing.TB, p view.CaseProof) []byte {
 func TestAnOlderProofIsNotCalledForged(t *testing.T) {
 	w, doc := proved(t)
 	v, err := audit.VerifyProof(inOlderFormat(t, doc), w.seals)
-	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "motcua "+store.LastIncompatibleRelease) {
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "motcua "+store.LastIncompatibleRelease) {
 		t.Errorf("got %v, want ErrInvalid with the release to use", err)
 	}
 	if v.OK || !v.Message.IsZero() {
@@ -161,18 +162,18 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	if file := marshal(t, doc); err != nil || bytes.Contains(file, []byte("Thị")) || doc.Seal != w.seals["ward"][1].Text {
 		t.Errorf("want no name, and the earliest seal that covers the case: %v\n%s", err, file)
 	}
-	if _, err := prove("unsealed", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := prove("unsealed", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("a case that no seal covers: %v", err)
 	}
 	w.play(erase(thursday.Add(2*time.Hour), "idle", "an"))
-	if _, err := prove("idle", audit.ProofOptions{Values: []string{"name"}}); !errors.Is(err, engine.ErrInvalid) {
+	if _, err := prove("idle", audit.ProofOptions{Values: []string{"name"}}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("an erased value: %v", err)
 	}
-	if _, err := audit.For(w.as("an", auth.SignedIn)).Prove(t.Context(), id("good"), audit.ProofOptions{}); !errors.Is(err, engine.ErrDenied) {
+	if _, err := audit.For(w.as("an", auth.SignedIn)).Prove(t.Context(), id("good"), audit.ProofOptions{}); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("a head is no auditor: %v", err)
 	}
 	w.seals["ward"][1].Log.Hash[0]++
-	if _, err := prove("good", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, engine.ErrConflict) {
+	if _, err := prove("good", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("a seal that disagrees: %v", err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -183,7 +184,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 		// The moves are drawn without regard to the case's state, so refusals are expected.
 		recent := min(len(ids), 5+i%2*10)
 		id := ids[len(ids)-1-random.IntN(recent)]
-		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, engine.ErrRefused) {
+		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, errs.ErrRefused) {
 			c.T.Fatal(err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -73,7 +74,7 @@ func (in *installation) moveOnward(t *testing.T, district, number, unit string) 
 	for _, officer := range slices.Sorted(maps.Keys(holder.Officers)) {
 		client := in.eng.As(view.Identity{District: district, Officer: officer})
 		offered, err := client.Options(t.Context(), number, engine.Command{})
-		if errors.Is(err, engine.ErrNotFound) { // the case is confidential
+		if errors.Is(err, errs.ErrNotFound) { // the case is confidential
 			continue
 		}
 		must(t, err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -47,7 +48,7 @@ func TestABackupNeverDropsExternalCases(t *testing.T) {
 	must(t, err)
 
 	_, err = backup.Write(t.Context(), eng, f.migrate(t, f.empty(t)), backup.Options{})
-	if !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "(cases: 20)") {
+	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "(cases: 20)") {
 		t.Errorf("Write: got %v, want a refusal that counts 20 cases", err)
 	}
 }

@@ -97,7 +97,7 @@ func (in *installation) state(t *testing.T, name string) string {
 	}
 	for _, child := range c.Children {
 		part, err := in.eng.Operator().InDistrict(child.District).Case(t.Context(), child.ID)
-		if errors.Is(err, engine.ErrNotFound) {
+		if errors.Is(err, errs.ErrNotFound) {
 			s += fmt.Sprintf(", part %s not open yet", child.Name)
 			continue
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
@@ -113,7 +114,7 @@ func (in *installation) checkAttachments(t *testing.T) {
 	// The database still remembers which folder holds its attachments.
 	other, err := engine.Open(t.Context(), engine.Config{Store: in.store, Attachments: folder.NewAttachments(t.TempDir()), Builtins: engine.AllBuiltins()})
 	must(t, err)
-	if err := admin.CheckAttachments(t.Context(), other); !errors.Is(err, engine.ErrInvalid) {
+	if err := admin.CheckAttachments(t.Context(), other); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("an engine with another folder: got %v, want ErrInvalid", err)
 	}
 }
@@ -125,7 +126,7 @@ func (in *installation) checkConfidentialCase(t *testing.T) {
 	equal(t, "the denouncer", c.Values["denouncer"], "Đỗ Văn Kín")
 	equal(t, "its opener is a reader", slices.ContainsFunc(c.Readers, func(p view.Person) bool { return p.ID == "oanh" }), true)
 
-	if _, err := in.as("binh").Case(t.Context(), number); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := in.as("binh").Case(t.Context(), number); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("an officer of another unit reads the case: got %v, want ErrNotFound", err)
 	}
 	for officer, want := range map[string]bool{"oanh": true, "binh": false} {

@@ -210,7 +210,7 @@ func TestAWebhookIsSuspendedWhenItsAuthorLeaves(t *testing.T) {
 	if wait(c, time.Hour); r.attempts != 1 || !listed(c).IsSuspended || !isAlertDue(c, "delivery") {
 		t.Errorf("%d attempts, and %+v", r.attempts, listed(c))
 	}
-	if err := webhook.For(c.Client).Retry(ctx, hook.ID); !errors.Is(err, engine.ErrConflict) {
+	if err := webhook.For(c.Client).Retry(ctx, hook.ID); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("a retry of the suspended webhook returns %v", err)
 	}
 	Must(t, ErrOf(webhook.For(c.AsOfficer("ward", "an")).Change(ctx, hook.ID, webhook.Change{})))
@@ -311,7 +311,7 @@ func TestAFailedChangeOrRemovalEndsNoSuspension(t *testing.T) {
 		func() error { return ErrOf(an.Remove(ctx, hook.ID)) },
 	} {
 		err := try()
-		if wait(c, time.Hour); !errors.Is(err, engine.ErrUnavailable) || r.attempts > 0 || !listed(c).IsSuspended {
+		if wait(c, time.Hour); !errors.Is(err, errs.ErrUnavailable) || r.attempts > 0 || !listed(c).IsSuspended {
 			t.Fatalf("%d attempts after %v, and %+v", r.attempts, err, listed(c))
 		}
 	}

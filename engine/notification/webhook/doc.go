@@ -41,8 +41,8 @@
 // # Errors
 //
 // Each method of Client names the right that it needs; [auth.Rights] says who has it. Besides the errors that it
-// lists, a method returns [engine.ErrUnauthenticated] if the caller is not known, [engine.ErrDenied] if the caller
-// lacks the right, and [engine.ErrUnavailable] if the store cannot be reached. A method that changes something also
-// returns ErrUnavailable while the system clock is not trusted, and [engine.ErrInvalid] for a client of another time,
+// lists, a method returns [errs.ErrUnauthenticated] if the caller is not known, [errs.ErrDenied] if the caller
+// lacks the right, and [errs.ErrUnavailable] if the store cannot be reached. A method that changes something also
+// returns ErrUnavailable while the system clock is not trusted, and [errs.ErrInvalid] for a client of another time,
 // such as one from [engine.Client.At].
 package webhook

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification/webhook"
@@ -156,16 +157,16 @@ func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
 		}
 	}
 	refused := map[string]error{
-		"https://internal":           engine.ErrInvalid,
-		"https://a:b@portal.example": engine.ErrInvalid,
-		"portal.example":             engine.ErrInvalid,
+		"https://internal":           errs.ErrInvalid,
+		"https://a:b@portal.example": errs.ErrInvalid,
+		"portal.example":             errs.ErrInvalid,
 	}
 	for url, kind := range refused {
 		if _, err := webhook.For(c.Client).Add(ctx, webhook.Endpoint{URL: url}); !errors.Is(err, kind) {
 			t.Errorf("Add(%q) = %v, want %v", url, err, kind)
 		}
 	}
-	if _, err := webhook.For(c.InDistrict("police")).Remove(ctx, hook.ID); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := webhook.For(c.InDistrict("police")).Remove(ctx, hook.ID); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("removed by another district: %v", err)
 	}
 

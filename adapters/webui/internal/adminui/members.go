@@ -14,10 +14,10 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/catalogue"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -154,7 +154,7 @@ func (a *Administration) LoadMembers() error {
 		text := a.Say("The load stopped after %d {district|districts}. Upload the same workbook again to load the rest.",
 			len(result.Districts))
 		return a.renderMembers(http.StatusServiceUnavailable, &ui.Banner{Text: text, IsError: true}, nil)
-	case errors.Is(err, engine.ErrInvalid):
+	case errors.Is(err, errs.ErrInvalid):
 		lines := strings.Split(a.ReasonOf(err), "\n")
 		notice := &ui.Banner{Text: ui.Sentence(lines[0]), Lines: lines[1:], IsError: true}
 		_, status := web.Classify(err)

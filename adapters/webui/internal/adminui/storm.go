@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/catalogue"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
 )
 
 // CloseDistricts shows, previews and records a closure of several districts, as for a storm.
@@ -46,7 +46,7 @@ func (a *Administration) CloseDistricts() error {
 
 	page.Preview, err = c.submitClosure(closure)
 	switch {
-	case forms.IsRefusal(err) || errors.Is(err, engine.ErrDenied):
+	case forms.IsRefusal(err) || errors.Is(err, errs.ErrDenied):
 		status, page.Notice = c.refusal(err)
 	case err != nil:
 		return err

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -71,4 +70,4 @@ func DownloadRoot(req *ui.Request) error {
 	return nil
 }
 
-var errNoRoot = &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("this server uses no certificate of its own, so there is nothing to install")}
+var errNoRoot = &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("this server uses no certificate of its own, so there is nothing to install")}

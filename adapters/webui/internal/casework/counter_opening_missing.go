@@ -22,12 +22,12 @@ const (
 )
 
 var errNothingMissing = &errs.Error{
-	Kind:    engine.ErrInvalid,
+	Kind:    errs.ErrInvalid,
 	Message: i18n.T("every required document is ticked or attached, so there is nothing to ask for"),
 }
 
 var errMissingAndEarlier = &errs.Error{
-	Kind:    engine.ErrInvalid,
+	Kind:    errs.ErrInvalid,
 	Message: i18n.T("clear the earlier time of receipt and ask for what is missing first; then correct that time on the page of the case"),
 }
 

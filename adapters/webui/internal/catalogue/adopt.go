@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
@@ -87,7 +86,7 @@ func Adopt(req *ui.Request) error {
 }
 
 var errBatchIsGone = &errs.Error{
-	Kind:    engine.ErrNotFound,
+	Kind:    errs.ErrNotFound,
 	Message: i18n.T("these procedures have been put in force or withdrawn meanwhile; see the catalogue"),
 }
 
@@ -137,9 +136,9 @@ func adoptionInURL(req *ui.Request, page *adoptPage, form *forms.Inputs) (adopti
 // IsRolloutRefusal reports whether an error of an adoption is shown on its page.
 func IsRolloutRefusal(err error) bool {
 	return forms.IsRefusal(err) ||
-		errors.Is(err, engine.ErrDenied) ||
-		errors.Is(err, engine.ErrNotFound) ||
-		errors.Is(err, engine.ErrUnavailable)
+		errors.Is(err, errs.ErrDenied) ||
+		errors.Is(err, errs.ErrNotFound) ||
+		errors.Is(err, errs.ErrUnavailable)
 }
 
 // RollOut previews an adoption. It makes it only if the form is valid and confirms that preview.

@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -143,16 +142,16 @@ func uploadRefusal(req *ui.Request, name string, err error) error {
 	switch {
 	case errors.As(err, new(*http.MaxBytesError)):
 		return ui.BadRequest(nil, "nothing was recorded: the file «%s» is larger than 64 MB; scan it at a lower resolution, or split it", name)
-	case errors.Is(err, engine.ErrInvalid):
+	case errors.Is(err, errs.ErrInvalid):
 		why := i18n.T("nothing was recorded: «%s»: %v", name, err)
 		return ui.BadRequest(nil, "%s", why)
-	case errors.Is(err, engine.ErrDenied), errors.Is(err, engine.ErrQuota):
+	case errors.Is(err, errs.ErrDenied), errors.Is(err, errs.ErrQuota):
 		return err
 	}
 
 	req.LogFailure("a file was not stored", err)
 	return &errs.Error{
-		Kind:    engine.ErrUnavailable,
+		Kind:    errs.ErrUnavailable,
 		Message: i18n.T("nothing was recorded: the file «%s» could not be stored; choose it again and send the form again", name),
 	}
 }
@@ -160,8 +159,8 @@ func uploadRefusal(req *ui.Request, name string, err error) error {
 // IsRefusal reports whether an error refuses a form that can be shown again with its input.
 func IsRefusal(err error) bool {
 	_, isRefusedCommand := errors.AsType[*errs.RefusedError](err)
-	isBadInput := errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrConflict)
-	return isRefusedCommand || isBadInput || errors.Is(err, engine.ErrQuota) || web.IsClockUntrusted(err)
+	isBadInput := errors.Is(err, errs.ErrInvalid) || errors.Is(err, errs.ErrConflict)
+	return isRefusedCommand || isBadInput || errors.Is(err, errs.ErrQuota) || web.IsClockUntrusted(err)
 }
 
 // MaxListedFaults is how many errors or questions a page lists about an uploaded or pasted table. The others come into

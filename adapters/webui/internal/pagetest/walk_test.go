@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -175,7 +176,7 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 		}
 		for _, officer := range w.staff {
 			doc, err := w.As(view.Identity{District: w.district, Officer: officer}).Options(w.t.Context(), c.ID, engine.Command{})
-			if errors.Is(err, engine.ErrNotFound) {
+			if errors.Is(err, errs.ErrNotFound) {
 				continue // the case is confidential
 			}
 			w.check(err)

@@ -5,17 +5,16 @@ import (
 	"net/http"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // ErrNoPage is the error for an address that has no page.
-var ErrNoPage = &errs.Error{Kind: engine.ErrNotFound, Message: i18n.T("there is no such page")}
+var ErrNoPage = &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("there is no such page")}
 
 // BadRequest returns the error for input that cannot be used. The cause may be nil.
 func BadRequest(cause error, msg i18n.Msg, args ...any) error {
-	return &errs.Error{Kind: engine.ErrInvalid, Message: i18n.T(msg, args...), Err: cause}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T(msg, args...), Err: cause}
 }
 
 // BadDate returns the error for input that is not a date.
@@ -105,6 +104,6 @@ func (req *Request) ReasonOf(err error) string {
 
 // ErrLeftToProvince refuses a member of a province a change that only the province may make.
 var ErrLeftToProvince = &errs.Error{
-	Kind:    engine.ErrDenied,
+	Kind:    errs.ErrDenied,
 	Message: i18n.T("the province decides this for all its members; ask its administrator"),
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
@@ -24,7 +24,7 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 			t.Errorf("%s has no indicators", name)
 		}
 	}
-	if _, err := report.Framework("none"); !errors.Is(err, engine.ErrNotFound) {
+	if _, err := report.Framework("none"); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("a framework that is not there: %v", err)
 	}
 }

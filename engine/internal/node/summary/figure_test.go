@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node/summary"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -336,7 +337,7 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 		{Report: view.ReportFilter{ExcessIn: "2026", Charged: "nobody"}},
 	}
 	for _, query := range queries {
-		if _, err := c.Cases(t.Context(), query); !errors.Is(err, engine.ErrInvalid) {
+		if _, err := c.Cases(t.Context(), query); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("%+v: %v, want ErrInvalid", query, err)
 		}
 	}
