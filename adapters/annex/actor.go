@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // This file is the dictionary of actors. It finds the rank and the bodies in one cell of the column of who acts.
@@ -335,7 +334,7 @@ func (p phrase) ledBody() body {
 func bodyTitle(text string) string {
 	for p := phrase(strings.Fields(text)); len(p) > 0; p = p[max(p.starts(compounds...), 1):] {
 		if kind, _, _ := p.kind(); kind != "" && p.starts(compounds...)+p.starts("bộ phận", "phòng chuyên môn") == 0 {
-			return view.Capitalise(shorten(strings.TrimRight(strings.Join(p, " "), "."), 80))
+			return i18n.Capitalise(shorten(strings.TrimRight(strings.Join(p, " "), "."), 80))
 		}
 	}
 	return ""

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // maxSteps is the most steps and waits of the short form.
@@ -251,7 +250,7 @@ func (p *outline) setClassLimits(s *state) {
 func (p *outline) classTitle(class string) string {
 	title := cmp.Or(p.steps()[0].heading.columnTitle(class), class)
 	if title == strings.ToUpper(title) { // pages would shout a heading in capitals
-		title = view.Capitalise(strings.ToLower(title))
+		title = i18n.Capitalise(strings.ToLower(title))
 	}
 	return title
 }
@@ -269,7 +268,7 @@ func (p *outline) offices() []Office {
 		if speller := p.borrowedSpeller(s.at); speller != nil {
 			actors = []string{speller.actor}
 		}
-		inWords := view.Capitalise(strings.ReplaceAll(s.at, "_", " "))
+		inWords := i18n.Capitalise(strings.ReplaceAll(s.at, "_", " "))
 		offices = append(offices, Office{Name: s.at, Title: cmp.Or(officeTitle(s.at, actors), inWords)})
 	}
 	return offices

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // This file makes the title, the codes and the name of a procedure, and finds the number of the decision.
@@ -84,7 +84,7 @@ func sectorIn(e *entry) string {
 	if sector == strings.ToUpper(sector) {
 		sector = strings.ToLower(sector)
 	}
-	return view.Capitalise(sector)
+	return i18n.Capitalise(sector)
 }
 
 // titles returns the rows of the table's parents and of its own title.

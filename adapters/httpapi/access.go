@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -12,7 +13,7 @@ func (c *call) listTokens(
 	in *struct {
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
 	},
-) (doc view.Tokens, err error) {
+) (doc authview.Tokens, err error) {
 	return c.Access.As(c.caller, c.lang).Tokens(c.ctx(), in.District)
 }
 
@@ -24,7 +25,7 @@ func (c *call) createToken(
 			District string        `json:"district,omitempty" maxLength:"64" doc:"The district of the service; defaults to the caller's"`
 		}
 	},
-) (doc view.Token, err error) {
+) (doc authview.Token, err error) {
 	client := c.Access.As(c.caller, c.lang)
 	life := time.Duration(in.Body.Days) * 24 * time.Hour
 
@@ -44,7 +45,7 @@ func (c *call) revokeToken(
 		Token    string `path:"token" maxLength:"64" doc:"The id of a token"`
 		District string `query:"district" maxLength:"64" doc:"The token's district; defaults to the caller's"`
 	},
-) (doc view.Tokens, err error) {
+) (doc authview.Tokens, err error) {
 	client := c.Access.As(c.caller, c.lang)
 	if err := client.RevokeToken(c.ctx(), in.District, in.Token); err != nil {
 		return doc, err
@@ -79,7 +80,7 @@ func (c *call) updatePassword(
 			Code    string `json:"code,omitempty" maxLength:"7" doc:"The second-factor code, if the login has one" example:"123456"`
 		}
 	},
-) (doc view.Tokens, err error) {
+) (doc authview.Tokens, err error) {
 	if err := c.changePassword(c.w, c.r, c.caller, in.Body.Current, in.Body.Code, in.Body.New); err != nil {
 		return doc, err
 	}
@@ -87,11 +88,11 @@ func (c *call) updatePassword(
 	// A new password ends the sessions but leaves the tokens valid, so the response shows which of them remain.
 	doc, err = c.Access.As(c.caller, c.lang).Tokens(c.ctx(), "")
 	if err != nil {
-		return view.Tokens{}, err
+		return authview.Tokens{}, err
 	}
 
 	// An administrator also gets the tokens of others, but only their own have to do with their password.
-	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t view.Token) bool { return t.Officer != c.caller.Officer })
+	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t authview.Token) bool { return t.Officer != c.caller.Officer })
 	return doc, nil
 }
 
@@ -102,6 +103,6 @@ func (c *call) createInvitation(
 			District string `json:"district,omitempty" maxLength:"64" doc:"The officer's district; defaults to the caller's"`
 		}
 	},
-) (doc view.Invitation, err error) {
+) (doc authview.Invitation, err error) {
 	return c.Access.As(c.caller, c.lang).Invite(c.ctx(), in.Body.District, in.Body.Officer, c.baseURL(c.r))
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
@@ -29,7 +30,7 @@ func (c *call) showDistrictHistory(
 		wire.DistrictParam
 		wire.AsOfParam
 	},
-) (doc view.RegisterHistory, err error) {
+) (doc adminview.RegisterHistory, err error) {
 	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
 }
 
@@ -89,7 +90,7 @@ func (c *call) cancelPlan(
 		wire.DistrictParam
 		Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
 	},
-) (doc view.RegisterHistory, err error) {
+) (doc adminview.RegisterHistory, err error) {
 	if err := admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan); err != nil {
 		return doc, err
 	}

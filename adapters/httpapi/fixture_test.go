@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -123,7 +124,7 @@ func (w *fixture) load(t testing.TB, file string) {
 	check(t, err)
 }
 
-func (w *fixture) newToken(t testing.TB, district, officer string, life time.Duration) view.Token {
+func (w *fixture) newToken(t testing.TB, district, officer string, life time.Duration) authview.Token {
 	t.Helper()
 	token, err := w.people.Operator(i18n.EN).NewToken(t.Context(), district, officer, life)
 	check(t, err)

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -135,7 +136,7 @@ type response[O any] struct {
 // handle adapts a handler that returns a document to the mount function of an operation.
 func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
-		isBilingual := view.IsBilingual(reflect.TypeFor[O]())
+		isBilingual := i18n.IsBilingual(reflect.TypeFor[O]())
 
 		huma.Register(s.api, op, func(ctx context.Context, in *I) (*response[O], error) {
 			c := ctx.Value(callKey{}).(*call)
@@ -151,7 +152,7 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			// It gets English in both halves of a bilingual text, so that the JSON keeps its shape. A document without
 			// such texts is spared the lookup of the zone and the copy.
 			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
-				doc = view.InEnglish(doc).(O)
+				doc = i18n.InEnglish(doc).(O)
 			}
 
 			out := &response[O]{Status: op.DefaultStatus, Body: doc}
@@ -176,7 +177,7 @@ func (c *call) prepare(in any) error {
 	if !ok || p.AsOf() == "" {
 		return nil
 	}
-	at, err := view.ParseAsOf(p.AsOf(), c.zone(c.r.PathValue("district")))
+	at, err := timetext.ParseAsOf(p.AsOf(), c.zone(c.r.PathValue("district")))
 	c.client = c.client.At(at)
 	return err
 }

@@ -58,7 +58,7 @@ func (s *sourceCode) closedSets() []closedSet {
 	faultCodes := s.faultCodes()
 	return []closedSet{
 		ofType("ApplicantStatus", "How a case stands for its applicant.", "applicant.Status"),
-		ofType("AuditCheck", "One of the checks of an audit, and what it verifies.", "view.Check"),
+		ofType("AuditCheck", "One of the checks of an audit, and what it verifies.", "auditview.Check"),
 		ofType("AuditState", "How far the audit of a district has come.", "audit.AuditState"),
 		ofType("EpochCause", "Why an epoch began.", "register.Cause", "view.Epoch.Cause", "view.NewEpoch.Cause"),
 		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "casefile.Channel"),
@@ -103,7 +103,7 @@ func (s *sourceCode) closedSets() []closedSet {
 		{"ProblemCode", "The kind of a problem, with its HTTP status.", problems, []string{"wire.Problem.Code"}},
 		{"ReadingKind", "A calculation that an indicator can ask for.", membersOf(finding.ReadingNames()), []string{"report.Reading.Reading"}},
 		{"RegisterKind", "What a record of a district's register is about.",
-			slices.Concat(s.constants["organisation.Kind"], s.untyped("register.*Kind")), []string{"view.RegisterChange.Kind"}},
+			slices.Concat(s.constants["organisation.Kind"], s.untyped("register.*Kind")), []string{"adminview.RegisterChange.Kind"}},
 		{"StepKind", "How a count treated a span of dates.", s.untyped("calendar.Step*"), []string{"calendar.Step.Kind"}},
 	}
 }

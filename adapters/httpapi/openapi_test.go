@@ -18,6 +18,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
@@ -128,7 +129,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 			t.Errorf("%s may be answered with anything", operation)
 		}
 	}
-	var made view.Token
+	var made authview.Token
 	invitation := invite(t, w.people.Operator(i18n.EN), "binh")
 	_, err = w.people.SetPassword(t.Context(), invitation, "", "ngựa đúng pin ghim", "")
 	check(t, err)

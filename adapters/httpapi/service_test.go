@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -21,7 +22,7 @@ import (
 )
 
 // newService issues the token of a service as the operator, and keeps it under the service's name.
-func (w *fixture) newService(t testing.TB, district string, s view.Service) view.Token {
+func (w *fixture) newService(t testing.TB, district string, s view.Service) authview.Token {
 	t.Helper()
 	token, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), district, s, 24*time.Hour)
 	check(t, err)
@@ -208,7 +209,7 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 	} {
 		issue("", strings.Replace(portal, faulty[0], faulty[1], 1), chi).expect(http.StatusUnprocessableEntity)
 	}
-	var token view.Token
+	var token authview.Token
 	issue("", portal, chi).expect(http.StatusOK, &token)
 	w.tokens["portal"] = token.Secret
 	if _, err := w.people.Operator(i18n.EN).NewServiceToken(t.Context(), "xa-a", *token.Service, time.Hour); !errors.Is(err, errs.ErrConflict) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -192,7 +193,7 @@ func TestLinksLeadToThePublicAddress(t *testing.T) {
 		if strings.HasPrefix(want, "https") {
 			cookie = strings.Replace(cookie, "motcua=", "__Host-motcua=", 1)
 		}
-		var made view.Invitation
+		var made authview.Invitation
 		a := w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": "binh"}`, cookie, header).expect(http.StatusOK, &made)
 		if !strings.HasPrefix(made.Address, want) || (a.Header().Get("Strict-Transport-Security") != "") != strings.HasPrefix(want, "https") {
 			t.Errorf("invitation with %q = %s, %v; want a link to %s, and Strict-Transport-Security exactly for https", header, made.Address, a.Header(), want)

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 // Gateway passes notifications to a program that delivers them by chat or SMS. It is safe for concurrent use.
@@ -25,7 +25,7 @@ func (s *Sender) Gateway(address, secret string) (*Gateway, error) {
 
 // SendNotification makes one attempt to post a JSON object with three members: "type" is "notification", "timestamp" is
 // the time of this attempt, and "data" is the notification. The errors are those of [Sender.Send].
-func (g *Gateway) SendNotification(ctx context.Context, n view.Notification) error {
+func (g *Gateway) SendNotification(ctx context.Context, n outbound.Notification) error {
 	body, err := json.Marshal(map[string]any{
 		"type":      "notification",
 		"timestamp": time.Now().UTC().Truncate(time.Second),

@@ -25,7 +25,7 @@ import (
 	"github.com/wneessen/go-mail"
 
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 // timeout is how long the server has for each step.
@@ -127,7 +127,7 @@ func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.fro
 // The error is an *errs.RejectedError if the recipient's address is invalid, or if the server has refused the message
 // permanently for a reason that concerns only it or its recipient; see classify. It is a plain error if the server has
 // deferred only this message, or if the client's options are invalid. Any other failure is an *errs.UnreachableError.
-func (s *Sender) SendNotification(ctx context.Context, notification view.Notification) error {
+func (s *Sender) SendNotification(ctx context.Context, notification outbound.Notification) error {
 	message, err := s.compose(notification)
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func (s *Sender) SendNotification(ctx context.Context, notification view.Notific
 }
 
 // compose returns the e-mail for a notification, or an *errs.RejectedError if the recipient's address is invalid.
-func (s *Sender) compose(notification view.Notification) (*mail.Msg, error) {
+func (s *Sender) compose(notification outbound.Notification) (*mail.Msg, error) {
 	message := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	message.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, notification.Sender), Address: s.from.Address})
 

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/mailtest"
 	"github.com/motcua/motcua/adapters/mail"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 func TestANotificationArrivesAsItWasWritten(t *testing.T) {
@@ -19,8 +19,8 @@ func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return sender.SendNotification(t.Context(), view.Notification{
-			ID: "xa-a_1", Sender: "Xã A", To: view.Recipient{Email: to}, Language: "vi", Subject: "Hồ sơ đã có kết quả", Text: "Kính gửi\n.\nông, bà\n",
+		return sender.SendNotification(t.Context(), outbound.Notification{
+			ID: "xa-a_1", Sender: "Xã A", To: outbound.Recipient{Email: to}, Language: "vi", Subject: "Hồ sơ đã có kết quả", Text: "Kính gửi\n.\nông, bà\n",
 			ReplyTo: "desk@ward.example",
 		})
 	}
@@ -75,7 +75,7 @@ func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
 	} {
 		sender, err := mail.NewSender(server.URL, c.from)
 		if err == nil {
-			err = sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: c.to}})
+			err = sender.SendNotification(t.Context(), outbound.Notification{ID: "1", To: outbound.Recipient{Email: c.to}})
 		}
 		got := fmt.Sprintf("%T", err)
 		if rejected, ok := errors.AsType[*errs.RejectedError](err); ok && rejected.IsAddress {
@@ -98,17 +98,17 @@ func TestNoTextAddsAHeaderOrARecipient(t *testing.T) {
 		"lan@home.example\nBcc: x@home.example",
 		`"x@home.example> ORCPT=rfc822;lan"@home.example`,
 	} {
-		if _, ok := errors.AsType[*errs.RejectedError](sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: to}})); !ok {
+		if _, ok := errors.AsType[*errs.RejectedError](sender.SendNotification(t.Context(), outbound.Notification{ID: "1", To: outbound.Recipient{Email: to}})); !ok {
 			t.Errorf("%q is not rejected", to)
 		}
 	}
 	const attack = "A\r\nMessage-ID: <forged>\r\nBcc: x@home.example\r\n\r\nforged"
 	const text = "text\n.\nRCPT TO:<x@home.example>\n"
-	err = sender.SendNotification(t.Context(), view.Notification{
+	err = sender.SendNotification(t.Context(), outbound.Notification{
 		ID:      "1",
 		Sender:  attack,
 		Subject: attack,
-		To:      view.Recipient{Email: "lan@home.example"},
+		To:      outbound.Recipient{Email: "lan@home.example"},
 		Text:    text,
 	})
 	if got := server.Messages(); err != nil || len(got) != 1 || got[0].ID != "<1@ward.example>" || got[0].To != "lan@home.example" || got[0].Text != text {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/mailtest"
 	"github.com/motcua/motcua/adapters/mail"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 // remote leads to this machine, but a sender takes it for another.
@@ -61,7 +61,7 @@ func TestAnotherMachineGetsNothingWithoutTLS(t *testing.T) {
 		server := mailtest.StartTLS(t, x.scheme, x.config)
 		sender, err := mail.NewSender(strings.Replace(server.URL, "127.0.0.1", remote, 1), "motcua@ward.example")
 		if err == nil {
-			err = sender.SendNotification(t.Context(), view.Notification{ID: "1", To: view.Recipient{Email: "lan@home.example"}, Subject: "a", Text: "b"})
+			err = sender.SendNotification(t.Context(), outbound.Notification{ID: "1", To: outbound.Recipient{Email: "lan@home.example"}, Subject: "a", Text: "b"})
 		}
 		signIns, messages := server.SignIns(), len(server.Messages())
 		isSent := err == nil && signIns == 1 && messages == 1

@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // deskRole is the role that receives applications.
@@ -22,11 +22,11 @@ var appointments = []string{"reception", "inspector", "decider"}
 // offeredRoles returns the titles of the usual roles, and of the appointments that a standard binds.
 func offeredRoles(standard *organisation.Wards) (titles []i18n.Text) {
 	for _, role := range usualRoles {
-		titles = append(titles, view.Keyword(role))
+		titles = append(titles, procedure.Keyword(role))
 	}
 	for _, binding := range standard.Roles {
 		if slices.Contains(appointments, binding.Role) {
-			titles = append(titles, view.Keyword(binding.Role))
+			titles = append(titles, procedure.Keyword(binding.Role))
 		}
 	}
 	return titles
@@ -41,7 +41,7 @@ var rolesByTitle = func() map[string]string {
 		"toxacminh": "inspector", "verificationteam": "inspector",
 	}
 	for _, role := range slices.Concat(usualRoles, appointments) {
-		title := view.Keyword(role)
+		title := procedure.Keyword(role)
 		roles[i18n.Fold(title.VI)] = role
 		roles[i18n.Fold(title.EN)] = role
 	}

@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // How long each problem may last before somebody must act.
@@ -58,7 +58,7 @@ type watch struct {
 // moves the store to a later one.
 //
 // On Citus it finds no locked district; the engine does, at the first write.
-func (s *Store) Alerts(ctx context.Context) ([]view.Alert, error) {
+func (s *Store) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 	s.watch.mu.Lock()
 	defer s.watch.mu.Unlock()
 	alerts := &alertList{now: s.wall(), seenBefore: s.watch.firstSeen, seenNow: map[string]time.Time{}}
@@ -93,7 +93,7 @@ func (s *Store) Alerts(ctx context.Context) ([]view.Alert, error) {
 
 // alertList collects the alerts of one call of [Store.Alerts].
 type alertList struct {
-	all []view.Alert
+	all []adminview.Alert
 	now time.Time
 
 	// seenBefore and seenNow say when each problem was first seen. They hold the problems of the previous call, and
@@ -101,11 +101,11 @@ type alertList struct {
 	seenBefore, seenNow map[string]time.Time
 }
 
-func (l *alertList) add(alert view.Alert) { l.all = append(l.all, alert) }
+func (l *alertList) add(alert adminview.Alert) { l.all = append(l.all, alert) }
 
 // addTimed adds an alert for a problem that has no start time of its own. alert.Left is the whole grace period, which
 // runs from the first call that saw the problem. key identifies the problem from one call to the next.
-func (l *alertList) addTimed(alert view.Alert, key string) {
+func (l *alertList) addTimed(alert adminview.Alert, key string) {
 	since, ok := l.seenBefore[key]
 	if !ok {
 		since = l.now
@@ -130,7 +130,7 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 	}
 	// A commit waits briefly for a healthy standby too, so the alert is due only once the wait has used up stallGrace.
 	if waited > 0 {
-		alerts.add(view.Alert{
+		alerts.add(adminview.Alert{
 			What:   "write_standby",
 			Left:   stallGrace - waited,
 			Cause:  standbyUnreachable,
@@ -168,7 +168,7 @@ func (s *Store) addLockAlerts(ctx context.Context, alerts *alertList) error {
 	// Every commit locks its district briefly. The key names the transaction, so only one that lasts uses up the grace.
 	for _, lock := range locks {
 		holder := fmt.Errorf("the backend with pid %d holds the lock", lock.PID)
-		alerts.addTimed(view.LockAlert(lock.Name, stallGrace, holder), "lock "+lock.Name+" "+lock.XID)
+		alerts.addTimed(adminview.LockAlert(lock.Name, stallGrace, holder), "lock "+lock.Name+" "+lock.XID)
 	}
 	return nil
 }
@@ -183,7 +183,7 @@ func (s *Store) addWorkerAlerts(ctx context.Context, alerts *alertList) error {
 	for _, finding := range findings {
 		alert := noSynchronousStandby // the only finding without Alarm
 		if finding.Alarm {
-			alert = view.Alert{
+			alert = adminview.Alert{
 				What:   "worker",
 				Left:   stallGrace,
 				Cause:  i18n.T("A worker of Citus is at fault: %v.", finding.Why),
@@ -205,7 +205,7 @@ func (s *Store) addWorkerStandbyAlerts(ctx context.Context, alerts *alertList) e
 
 	for _, answer := range answers {
 		if waited := answer.value.duration(); waited > 0 {
-			alerts.add(view.Alert{
+			alerts.add(adminview.Alert{
 				What:   "worker",
 				Left:   stallGrace - waited,
 				Cause:  i18n.T("The synchronous standby of a Citus worker does not answer."),
@@ -226,7 +226,7 @@ func (s *Store) addPasswordAlerts(ctx context.Context, alerts *alertList) error 
 
 	for _, expiry := range expiries {
 		date := expiry.Local().Format(time.DateOnly)
-		alerts.add(view.Alert{
+		alerts.add(adminview.Alert{
 			What:   "password",
 			Left:   expiry.Sub(alerts.now) - passwordNotice,
 			Cause:  i18n.T("The server's password for PostgreSQL is valid only until %s.", date),
@@ -245,7 +245,7 @@ func (s *Store) addVacuumAlerts(ctx context.Context, alerts *alertList) error {
 
 	for _, finding := range findings {
 		if finding.held > 0 { // Health also reports a missing privilege, which blocks nothing
-			alerts.add(view.Alert{
+			alerts.add(adminview.Alert{
 				What:   "vacuum",
 				Left:   vacuumGrace - finding.held,
 				Cause:  i18n.T("PostgreSQL cannot remove dead rows, and is getting slower."),
@@ -332,7 +332,7 @@ var (
 	standbyRemedy      = i18n.T("The operator restores the standby or its network.")
 	followTheLog       = i18n.T("The server's operator reads the server log, which names what to fix.")
 
-	noSynchronousStandby = view.Alert{
+	noSynchronousStandby = adminview.Alert{
 		What: "standby", Left: standbyGrace,
 		Cause:  i18n.T("No standby of the database is synchronous, so a failover can lose acknowledged work."),
 		Remedy: i18n.T("The operator sets synchronous_standby_names once a standby has caught up."),

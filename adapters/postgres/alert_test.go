@@ -11,8 +11,8 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // The whole way from each stall to Prometheus is tested in cmd/internal/server, under ./test.sh alerts.
@@ -27,10 +27,10 @@ func TestAlertsNeedNoRequest(t *testing.T) {
 	win(t, s, first)
 	var ahead time.Duration
 	s.wall = func() time.Time { return time.Now().Add(ahead) }
-	want := func(kinds ...string) (all []view.Alert) {
+	want := func(kinds ...string) (all []adminview.Alert) {
 		t.Helper()
 		all, err := s.Alerts(ctx)
-		if !slices.EqualFunc(all, kinds, func(a view.Alert, kind string) bool { return a.What == kind }) || err != nil {
+		if !slices.EqualFunc(all, kinds, func(a adminview.Alert, kind string) bool { return a.What == kind }) || err != nil {
 			t.Fatalf("want %q, got %+v, %v", kinds, all, err)
 		}
 		return all

@@ -15,9 +15,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -160,7 +160,7 @@ func (a *archive) count(table string) string {
 	return a.query("select count(*) from motcua." + table)[0]
 }
 
-func (a *archive) audit() view.Audit {
+func (a *archive) audit() auditview.Audit {
 	a.Helper()
 	v, err := audit.Replay(a.Context(), a.store, audit.Options{})
 	a.must(err)
@@ -168,7 +168,7 @@ func (a *archive) audit() view.Audit {
 }
 
 // tampered changes a table, audits, and puts the table back.
-func (a *archive) tampered(table, change string) (v view.Audit) {
+func (a *archive) tampered(table, change string) (v auditview.Audit) {
 	a.Helper()
 	res, err := a.db.ExecContext(a.Context(), change)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -253,11 +254,11 @@ func (req *request) due(c *applicant.Case, at *time.Time, now time.Time) string 
 	if at == nil {
 		return ""
 	}
-	return view.LongDue(c.Calendar, *at, now).In(req.lang)
+	return timetext.LongDue(c.Calendar, *at, now).In(req.lang)
 }
 
 func (req *request) day(c *applicant.Case, at time.Time) string {
-	return view.ShortDate(c.Calendar.DateOf(at)).In(req.lang)
+	return timetext.ShortDate(c.Calendar.DateOf(at)).In(req.lang)
 }
 
 // dial returns the digits of a telephone number. Fold drops a plus sign too, so one in front is put back.
@@ -273,7 +274,8 @@ func dial(phone string) string {
 func (req *request) deskHours(cal *calendar.Calendar, now time.Time) []openDay {
 	weekday := func(day calendar.Date) i18n.Text { return i18n.Weekday(day.Weekday()) }
 	next := cal.DateOf(cal.NextOpen(now))
-	lines := []openDay{{req.say("Open on %s %s", weekday(next), view.ShortDate(next)), web.FormatHours(cal.Hours(next))}}
+	heading := req.say("Open on %s %s", weekday(next), timetext.ShortDate(next))
+	lines := []openDay{{heading, web.FormatHours(cal.Hours(next))}}
 
 	today := cal.DateOf(now)
 	for day := today; day < today+7; day++ {

@@ -7,7 +7,6 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 var errNoPage = &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("there is no such page")}
@@ -67,4 +66,4 @@ func (req *request) explain(err error) string {
 }
 
 // sentence capitalises a phrase and ends it with a full stop.
-func sentence(phrase string) string { return view.Capitalise(phrase) + "." }
+func sentence(phrase string) string { return i18n.Capitalise(phrase) + "." }

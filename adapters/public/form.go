@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -122,5 +123,5 @@ func (req *request) show(input *control, value string) string {
 	if !ok { // an old browser lets people type anything
 		return value
 	}
-	return strings.TrimSpace(timeOfDay + " " + req.say("day_and_year::%s %d", view.ShortDate(date), date.Year()))
+	return strings.TrimSpace(timeOfDay + " " + req.say("day_and_year::%s %d", timetext.ShortDate(date), date.Year()))
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -18,7 +19,7 @@ type Export struct {
 
 // auditText returns the verdict, which names any discrepancy. If the audit ran to its end, the totals, the fingerprint
 // and the findings follow.
-func auditText(audit view.Audit, lang i18n.Lang) string {
+func auditText(audit auditview.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.auditVerdict(&audit)
 	if hasStopped(&audit) {
@@ -51,12 +52,12 @@ func auditText(audit view.Audit, lang i18n.Lang) string {
 const casesPerLine = 5
 
 // hasStopped reports whether a discrepancy has left an audit with nothing to report but its verdict.
-func hasStopped(audit *view.Audit) bool {
+func hasStopped(audit *auditview.Audit) bool {
 	return audit.FirstDiscrepancy != nil && !audit.IsLost() && !audit.IsUnverified
 }
 
 // auditVerdict prints the verdict, and a warning if the report that follows is unverified.
-func (p *Printer) auditVerdict(audit *view.Audit) {
+func (p *Printer) auditVerdict(audit *auditview.Audit) {
 	p.Line("%s", audit.Verdict.In(p.Lang))
 	// The verdict names a case by its number if it has one, so the id that finds its rows in the database is added.
 	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && discrepancy.Number != "" {
@@ -68,7 +69,7 @@ func (p *Printer) auditVerdict(audit *view.Audit) {
 	}
 }
 
-func (p *Printer) firstMissingAttachment(audit *view.Audit) {
+func (p *Printer) firstMissingAttachment(audit *auditview.Audit) {
 	if missing := audit.FirstMissingAttachment; missing != nil {
 		p.Line("%s", p.Say("First document without a file: case %s, entry %d: %s",
 			missing.Number, missing.Seq, missing.Message.In(p.Lang)))
@@ -76,7 +77,7 @@ func (p *Printer) firstMissingAttachment(audit *view.Audit) {
 }
 
 // auditDates says as of when the figures were counted. With seals it gives both dates, so that an old copy shows.
-func (p *Printer) auditDates(audit *view.Audit) {
+func (p *Printer) auditDates(audit *auditview.Audit) {
 	if len(audit.Figures) == 0 { // the audit of one case counts nothing
 		return
 	}
@@ -96,14 +97,14 @@ func (p *Printer) auditDates(audit *view.Audit) {
 }
 
 // auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
-func (p *Printer) auditFigures(districts []view.AuditFigures) {
+func (p *Printer) auditFigures(districts []auditview.AuditFigures) {
 	// A district with nothing to count, such as one without cases, would just add a line of zeros. Cases leaves out
 	// child cases, so a district that only answers requests may still have overdue ones or loops to show.
-	isAllZero := func(f view.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 }
+	isAllZero := func(f auditview.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 }
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 
 	if len(shown) > 1 {
-		sum := view.AuditFigures{District: p.Say("in all")}
+		sum := auditview.AuditFigures{District: p.Say("in all")}
 		for _, f := range shown {
 			sum.Cases += f.Cases
 			sum.Open += f.Open
@@ -123,7 +124,7 @@ func (p *Printer) auditFigures(districts []view.AuditFigures) {
 }
 
 // auditTotals counts what was audited, and what was not available to check.
-func (p *Printer) auditTotals(v view.Audit) []string {
+func (p *Printer) auditTotals(v auditview.Audit) []string {
 	totals := []string{p.Cases(int(v.Cases)), p.Say("%d {entry|entries}", int(v.Entries))}
 	add := func(n int64, msg i18n.Msg) {
 		if n > 0 {

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
-	text := auditText(view.Audit{Figures: []view.AuditFigures{
+	text := auditText(auditview.Audit{Figures: []auditview.AuditFigures{
 		{District: "ward", Cases: 8, Open: 1, Overdue: 1, Due: 7, OnTime: 3},
 		{District: "department", Overdue: 1},
 		{District: "empty"},
@@ -26,10 +26,10 @@ func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
 }
 
 func TestTheAuditShowsTheDistrictsWithMostToExplainFirst(t *testing.T) {
-	audit := view.Audit{Figures: make([]view.AuditFigures, 6), Passed: view.Passed{BuckPassing: 3, Explained: 1}}
+	audit := auditview.Audit{Figures: make([]auditview.AuditFigures, 6), Passed: auditview.Passed{BuckPassing: 3, Explained: 1}}
 	audit.Figures = append(audit.Figures,
-		view.AuditFigures{District: "slow", FirstPromises: map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseLate: 1}},
-		view.AuditFigures{District: "passer", BuckPassing: 2, Explained: 1})
+		auditview.AuditFigures{District: "slow", FirstPromises: map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseLate: 1}},
+		auditview.AuditFigures{District: "passer", BuckPassing: 2, Explained: 1})
 
 	text := AuditSummary{Audit: audit}.Text(i18n.EN)
 	for _, want := range []string{
@@ -43,14 +43,14 @@ func TestTheAuditShowsTheDistrictsWithMostToExplainFirst(t *testing.T) {
 }
 
 func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
-	audit := view.Audit{Passed: view.Passed{BuckPassing: 30}}
+	audit := auditview.Audit{Passed: auditview.Passed{BuckPassing: 30}}
 	for i := range int64(30) {
 		name := fmt.Sprint("w", i)
 		promises := map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseKept: 2, casefile.FirstPromiseUnconfirmed: i + 1}
-		audit.Figures = append(audit.Figures, view.AuditFigures{District: name, FirstPromises: promises, BuckPassing: 1})
+		audit.Figures = append(audit.Figures, auditview.AuditFigures{District: name, FirstPromises: promises, BuckPassing: 1})
 		audit.Findings = append(audit.Findings,
-			view.AuditFinding{Check: view.Check(fmt.Sprint("check", i%20)), District: name, Message: i18n.Verbatim("it")},
-			view.AuditFinding{Check: view.CheckFirstPromise, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
+			auditview.AuditFinding{Check: auditview.Check(fmt.Sprint("check", i%20)), District: name, Message: i18n.Verbatim("it")},
+			auditview.AuditFinding{Check: auditview.CheckFirstPromise, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
 	}
 
 	text := AuditSummary{Audit: audit, DetailsOption: "--details"}.Text(i18n.EN)
@@ -79,9 +79,9 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 
 func TestTheSummarySaysWhyItsSampleExceedsItsTable(t *testing.T) {
 	promises := map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseUnconfirmed: 18}
-	audit := view.Audit{
-		Figures:  []view.AuditFigures{{District: "ward", FirstPromises: promises}},
-		Findings: []view.AuditFinding{{Check: view.CheckFirstPromise, Count: 23}},
+	audit := auditview.Audit{
+		Figures:  []auditview.AuditFigures{{District: "ward", FirstPromises: promises}},
+		Findings: []auditview.AuditFinding{{Check: auditview.CheckFirstPromise, Count: 23}},
 	}
 
 	const want = "23 cases rest on the office's word; the table counts 18, the others being confidential or counted in"

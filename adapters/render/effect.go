@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 const (
@@ -121,7 +120,7 @@ func EffectVersions(effect admin.Effect) (versions []admin.VersionChange) {
 // that keep their version.
 func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
-	lines := append(mapSlice(effect.Notes, view.Capitalise), mapSlice(effect.Vacancies, p.vacancyLine)...)
+	lines := append(mapSlice(effect.Notes, i18n.Capitalise), mapSlice(effect.Vacancies, p.vacancyLine)...)
 	for _, role := range effect.Unbound {
 		if role.IsOffice {
 			lines = append(lines,

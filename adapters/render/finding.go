@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -37,4 +38,4 @@ func (p *Printer) writeAnswers(answers []view.Entry, awaited []string, indent st
 
 func formatSeq(seq int64) string { return strconv.FormatInt(seq, 10) }
 
-func (p *Printer) citations(seqs []int64) string { return view.Citations(seqs).In(p.Lang) }
+func (p *Printer) citations(seqs []int64) string { return finding.Citations(seqs).In(p.Lang) }

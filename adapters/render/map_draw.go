@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -123,7 +124,7 @@ func (d *pathDrawing) drawTimesColumn() {
 }
 
 // entranceText says where the cases of the path come from.
-func (l *pathLayout) entranceText() string { return view.Capitalise(l.origin(l.path)) }
+func (l *pathLayout) entranceText() string { return i18n.Capitalise(l.origin(l.path)) }
 
 // drawEntranceAndExit draws the arrow into the first card. If the path leads on to a step instead of an ending, it also
 // draws an arrow out of the last card, with the number of that step.

@@ -167,4 +167,4 @@ func (w *procedurePhrases) say(msg i18n.Msg, args ...any) string {
 	return i18n.T(msg, args...).In(w.lang)
 }
 
-func (w *procedurePhrases) keyword(name string) string { return view.Keyword(name).In(w.lang) }
+func (w *procedurePhrases) keyword(name string) string { return procedure.Keyword(name).In(w.lang) }

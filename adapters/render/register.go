@@ -1,12 +1,13 @@
 package render
 
 import (
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // registerHistoryText lists the changes, grouped by time and author, and then those that are scheduled.
-func registerHistoryText(history view.RegisterHistory, lang i18n.Lang) string {
+func registerHistoryText(history adminview.RegisterHistory, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	changes := history.Changes
 	p.Line("%s — %s", history.Title, p.Say("%d {register change|register changes}", len(changes)))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -91,7 +92,7 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 
 		due := "-"
 		if work.Due != nil { // a step without a time limit has none
-			due = view.FormatDue(*work.Due, work.Zone) + view.ProvisionalNote(work.DueIsProvisional).In(p.Lang)
+			due = view.FormatDue(*work.Due, work.Zone) + timetext.ProvisionalNote(work.DueIsProvisional).In(p.Lang)
 		}
 
 		received := view.FormatTime(work.Received, work.Zone)

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -21,7 +22,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -40,7 +40,7 @@ func TestSimulatedHonestCityPassesItsAudit(t *testing.T) {
 		if check(t, err); !verdict.OK {
 			t.Fatalf("seed %d: %s", seed+1, verdict.Verdict.EN)
 		}
-		listed := map[string][]view.Check{}
+		listed := map[string][]auditview.Check{}
 		for _, f := range verdict.Findings {
 			t.Logf("seed %d, %s: %.200s", seed+1, f.District, f.Message.EN)
 			for _, number := range f.Cases {
@@ -236,17 +236,17 @@ func (c *naiveCase) isLate(k sla.Timer, limit calendar.Limit, cal *calendar.Cale
 }
 
 // gains returns the kinds of acts without which a timer of a punctual case would have run out.
-func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[view.Check]bool {
-	gains := map[view.Check]bool{}
+func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[auditview.Check]bool {
+	gains := map[auditview.Check]bool{}
 	for _, k := range c.runs {
 		if k.Expired {
 			return nil
 		}
 		if c.isLate(k, k.Limit.Limit, national) {
-			gains[view.CheckClosure] = true
+			gains[auditview.CheckClosure] = true
 		}
 		if c.Procedure == "loose-letter" && k.Limit.N == 5 && c.Opened.After(adopted) && c.isLate(k, mistypedLimit, c.calendar) {
-			gains[map[bool]view.Check{false: view.CheckAdoption, true: view.CheckMigration}[len(c.Former) > 0]] = true
+			gains[map[bool]auditview.Check{false: auditview.CheckAdoption, true: auditview.CheckMigration}[len(c.Former) > 0]] = true
 		}
 	}
 	return gains
@@ -254,25 +254,25 @@ func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[vi
 
 // mayGain reports whether a kind of act has an effect that gains does not count: on a step, on who is
 // responsible, or with an earlier due.
-func (c *naiveCase) mayGain(kind view.Check, national *calendar.Calendar) bool {
+func (c *naiveCase) mayGain(kind auditview.Check, national *calendar.Calendar) bool {
 	isLate := func(k sla.Timer) bool { return !k.Expired && c.isLate(k, k.Limit.Limit, national) }
 	isClosed := func(at time.Time) bool {
 		date := national.DateOf(at)
 		return len(national.Hours(date)) > 0 && len(c.calendar.Hours(date)) == 0
 	}
 	switch kind {
-	case view.CheckFirstPromise:
+	case auditview.CheckFirstPromise:
 		return c.Parent.Case == "" && (c.isDropped || c.needsOwnWord())
-	case view.CheckOwnWord:
+	case auditview.CheckOwnWord:
 		return c.Parent.Case != "" && c.needsOwnWord()
-	case view.CheckReceipt:
+	case auditview.CheckReceipt:
 		return c.isJustAfterCutOff()
-	case view.CheckClosure:
+	case auditview.CheckClosure:
 		if slices.ContainsFunc(c.worked, isClosed) {
 			return true
 		}
 		return !c.Ended() && isLate(c.Visit) || len(c.Timers) == 0 && slices.ContainsFunc(c.steps, isLate)
-	case view.CheckLeave:
+	case auditview.CheckLeave:
 		return c.hasWorkOnLeave || (c.waitedOnLeave && c.HasMissedLimit())
 	}
 	return false

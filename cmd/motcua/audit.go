@@ -12,8 +12,10 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -145,7 +147,7 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 }
 
 // report applies --accept to the result of an audit and prints it. The error sets the exit status.
-func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
+func (r *auditReplay) report(result auditview.Audit, hasSeals bool) error {
 	result, unknownCodes := result.Accept(r.accepted...)
 	isConsistent := result.FirstDiscrepancy == nil
 
@@ -169,7 +171,7 @@ func (r *auditReplay) report(result view.Audit, hasSeals bool) error {
 }
 
 // auditFailure returns the error that sets the exit status of an audit, or nil if the audit has passed.
-func auditFailure(result view.Audit) error {
+func auditFailure(result auditview.Audit) error {
 	switch {
 	case result.OK:
 		return nil
@@ -226,6 +228,6 @@ func (a *app) receivedUntil(ctx context.Context, seals seal.Archive, until strin
 	if seals == nil {
 		return nil, cli.MissingFlag("--seals")
 	}
-	at, err := view.ParseAsOf(until, a.storeZone(ctx))
+	at, err := timetext.ParseAsOf(until, a.storeZone(ctx))
 	return seal.Until(seals, at), err
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
 func auditProveCmd(app *app) *cobra.Command {
@@ -60,7 +60,7 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 	return cmd
 }
 
-func writeProof(file string, proof *view.CaseProof) error {
+func writeProof(file string, proof *auditview.CaseProof) error {
 	return cli.WriteFile(file, func(w io.Writer) error {
 		encoder := json.NewEncoder(w)
 		encoder.SetIndent("", "  ")

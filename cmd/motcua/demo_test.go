@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -189,8 +190,8 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 	var verdict struct {
 		OK       bool
 		Entries  int
-		Figures  []view.AuditFigures
-		Findings []view.AuditFinding
+		Figures  []auditview.AuditFigures
+		Findings []auditview.AuditFinding
 	}
 	if err := json.Unmarshal([]byte(out), &verdict); err != nil {
 		t.Fatalf("decoding the output of audit replay: %v\n%s", err, errs)
@@ -203,7 +204,7 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 		t.Errorf("audit: exit %d, %+v, told %d and %d", status, verdict, doc.Cases, doc.Entries)
 	}
 	for _, f := range verdict.Findings {
-		if f.Check == view.CheckAttachments {
+		if f.Check == auditview.CheckAttachments {
 			t.Errorf("audit replay found %q, want no finding about attachments", f.Message.EN)
 		}
 	}

@@ -15,13 +15,13 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -115,7 +115,7 @@ func TestACommitThatNeverReturnsIsReported(t *testing.T) {
 		isDue := func() bool {
 			all, err := admin.Alerts(t.Context(), city.Engine)
 			Must(t, err)
-			return slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "write" && a.District == "ward" && a.IsDue() })
+			return slices.ContainsFunc(all, func(a adminview.Alert) bool { return a.What == "write" && a.District == "ward" && a.IsDue() })
 		}
 		go city.OpenNow()
 		time.Sleep(20 * time.Second)

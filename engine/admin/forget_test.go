@@ -15,7 +15,6 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // base64Value matches a JSON string that may be a byte slice, such as a scheduled file.
@@ -71,7 +70,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 	c.Load(WardWithMail)
 	Must(t, c.Advance(ctx, Monday))
 	c.Load(wardWithLogin)
-	settings := notification.NotificationSettings{Officer: "binh", Topics: view.OfficerTopics, Phone: "+84 912 345 678"}
+	settings := notification.NotificationSettings{Officer: "binh", Topics: notification.OfficerTopics, Phone: "+84 912 345 678"}
 	_, err := notification.For(c.Client).SetSettings(ctx, settings)
 	Must(t, err)
 	id := c.OpenWithContact("lan@home.example")

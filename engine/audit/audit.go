@@ -6,6 +6,7 @@ import (
 	"errors"
 	"reflect"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -20,7 +21,7 @@ import (
 
 // CaseAudit is the result of auditing one case.
 type CaseAudit struct {
-	view.Audit
+	auditview.Audit
 	// Hashes are the hexadecimal hashes of the entries, in order. Each covers all earlier entries.
 	Hashes []string `json:"hashes"`
 
@@ -110,7 +111,7 @@ type Options struct {
 	Attachments store.Attachments
 	// Seals are those that a witness took from the store. Each log and register must begin with what each seal covers.
 	// No later command or record may be dated more than five minutes before the seal was received. If a restore has
-	// lost sealed history, the audit fails until [view.Audit.Accept] is called for that restore.
+	// lost sealed history, the audit fails until [auditview.Audit.Accept] is called for that restore.
 	Seals seal.Archive
 	// Calendars returns the auditor's own copy of a base calendar, like the field Calendars of [engine.Config]. It is
 	// asked for the one that a district first named and, failing that, for "vietnam" if the district is in that zone.
@@ -127,13 +128,13 @@ type Options struct {
 
 // Replay audits a whole store. It replays every entry, recomputes everything else from the bytes of the journals and
 // registers, and names the first discrepancy. If others write to the store meanwhile, it may have to check less; see
-// InUse in [view.Audit].
+// InUse in [auditview.Audit].
 //
 // That proves that the store agrees with itself. Only Options.Seals can show that the history was not rewritten.
 //
 // Replay has no caller, and checks no right. It returns [errs.ErrInvalid] if the seals cannot be read. Any other
 // error reports a failure of the store, never a discrepancy.
-func Replay(ctx context.Context, db store.Store, options Options) (view.Audit, error) {
+func Replay(ctx context.Context, db store.Store, options Options) (auditview.Audit, error) {
 	// A nil archive must stay nil, because that is what makes the audit skip the seals.
 	seals := options.Seals
 	if seals != nil {
@@ -142,7 +143,7 @@ func Replay(ctx context.Context, db store.Store, options Options) (view.Audit, e
 
 	before, err := readProgress(ctx, db)
 	if err != nil && !errors.Is(err, store.ErrCorrupt) {
-		return view.Audit{}, errmap.Wrap(err)
+		return auditview.Audit{}, errmap.Wrap(err)
 	}
 	isDamaged := err != nil // the audit reports damage as a discrepancy
 
@@ -160,7 +161,7 @@ func Replay(ctx context.Context, db store.Store, options Options) (view.Audit, e
 	}
 	result, err := replay.Audit(source, seals)
 	if err != nil {
-		return view.Audit{}, errmap.Wrap(err)
+		return auditview.Audit{}, errmap.Wrap(err)
 	}
 	// A second audit cannot help if the positions of the logs or cursors were damaged, or if the only fault is sealed
 	// history that a restore has lost (IsLost).
@@ -172,7 +173,7 @@ func Replay(ctx context.Context, db store.Store, options Options) (view.Audit, e
 	// which stops where the logs end now.
 	after, err := readProgress(ctx, db)
 	if err != nil {
-		return view.Audit{}, errmap.Wrap(err)
+		return auditview.Audit{}, errmap.Wrap(err)
 	}
 	if reflect.DeepEqual(before, after) {
 		return result, nil
@@ -180,7 +181,7 @@ func Replay(ctx context.Context, db store.Store, options Options) (view.Audit, e
 
 	source.live = after.logs
 	if result, err = replay.Audit(source, seals); err != nil {
-		return view.Audit{}, errmap.Wrap(err)
+		return auditview.Audit{}, errmap.Wrap(err)
 	}
 	// The verdict was worded before InUse was set, and would claim more than this audit has checked.
 	result.InUse = true

@@ -11,9 +11,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // busyStore is a store that runs a function before it lists cases.
@@ -76,7 +76,7 @@ func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
 	b := &busyStore{Store: memory.New(memory.Config{Virtual: true})}
 	c := NewCity(t, b, nil)
 	id := c.Open("").Case
-	audit := func(isBusy bool) view.Audit {
+	audit := func(isBusy bool) auditview.Audit {
 		t.Helper()
 		if isBusy {
 			b.meanwhile = func() { c.Open("") }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -18,7 +19,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // progressInterval is how often a running audit stores its progress.
@@ -127,7 +127,7 @@ func (w *worker) save(ctx context.Context, job *storedJob, items ...store.Item) 
 
 // replay audits a job's district from the beginning, and keeps the job's progress up to date. A panic becomes an error,
 // because the job would otherwise bring down each server in turn.
-func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err error) {
+func (w *worker) replay(ctx context.Context, job *storedJob) (_ auditview.Audit, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
@@ -146,7 +146,7 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ view.Audit, err 
 	}
 	source, err := job.Scope.source(ctx, w.Source)
 	if err != nil {
-		return view.Audit{}, err
+		return auditview.Audit{}, err
 	}
 	source.progress = report
 

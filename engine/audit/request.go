@@ -5,13 +5,13 @@ import (
 	"maps"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // AuditJob is an audit of a district that runs in the background.
@@ -25,7 +25,7 @@ type AuditJob struct {
 	// Total is the number of entries to audit. It is 0 while the audit is queued, and the result's count once it is done.
 	Total int64 `json:"total"`
 	// Audit is the result. It is null unless the state is "done".
-	Audit *view.Audit `json:"audit"`
+	Audit *auditview.Audit `json:"audit"`
 }
 
 // AuditState says how far an [AuditJob] has come.

@@ -13,15 +13,15 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // alert warns an officer of a change with which somebody could take over the officer's login or powers. It is the
 // only notification that is stored with its address, because the address may be what has changed.
 type alert struct {
-	To view.Recipient
+	To outbound.Recipient
 	// Login is the officer's former login. It is set only if the login or the e-mail address has changed.
 	Login string `json:",omitempty"`
 	// Leave is set if the change is a leave that gives the officer a substitute.
@@ -80,7 +80,7 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 		return err
 	}
 
-	to := view.Recipient{Officer: officer, Email: person.Email}
+	to := outbound.Recipient{Officer: officer, Email: person.Email}
 	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: by, At: now})
 }
 
@@ -118,7 +118,7 @@ func (nf *notifier) alertsOfNames(
 			continue
 		}
 
-		changed := alert{To: view.Recipient{Officer: officer, Email: old.Email}, Login: oldLogin, By: by, At: now}
+		changed := alert{To: outbound.Recipient{Officer: officer, Email: old.Email}, Login: oldLogin, By: by, At: now}
 		items, err := nf.alertItems(ctx, state.District, fmt.Sprintf("%d_%d", state.Position, i), changed)
 		if err != nil {
 			return nil, err
@@ -205,11 +205,11 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.S
 			continue
 		}
 		if today := after.LatestCalendar().DateOf(after.At); leave.To >= today {
-			alerts = append(alerts, alert{To: view.Recipient{Officer: leave.Officer}, Leave: &leave})
+			alerts = append(alerts, alert{To: outbound.Recipient{Officer: leave.Officer}, Leave: &leave})
 		}
 	}
 	for head, units := range gainedUnder(was, is, by) {
-		alerts = append(alerts, alert{To: view.Recipient{Officer: head}, Units: units})
+		alerts = append(alerts, alert{To: outbound.Recipient{Officer: head}, Units: units})
 	}
 
 	for i, a := range alerts {

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -70,7 +71,7 @@ func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
 		"  boss: [office]", "  boss: [office]\n  administrator: [desk]",
 	).Replace(WardWithMail)
 	c.Load(file)
-	change := func(old, next, want string) []view.Notification {
+	change := func(old, next, want string) []outbound.Notification {
 		t.Helper()
 		file = strings.Replace(file, old, next, 1)
 		_, err := admin.For(c.AsOfficer("ward", "binh")).LoadDistricts(t.Context(), []source.File{{Text: []byte(file)}}, admin.LoadOptions{})

@@ -14,11 +14,13 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -59,7 +61,7 @@ func (c *notifyingCity) wantOnCase(id string, words ...string) {
 }
 
 // alert returns the most urgent alert of a kind, or the zero Alert.
-func (c *notifyingCity) alert(what string) (found view.Alert) {
+func (c *notifyingCity) alert(what string) (found adminview.Alert) {
 	c.T.Helper()
 	all, err := admin.Alerts(c.T.Context(), c.Engine)
 	Must(c.T, err)
@@ -247,7 +249,7 @@ type failsFor struct {
 	officer string
 }
 
-func (g *failsFor) SendNotification(ctx context.Context, n view.Notification) error {
+func (g *failsFor) SendNotification(ctx context.Context, n outbound.Notification) error {
 	if n.To.Officer == g.officer {
 		return &errs.UnreachableError{Err: errors.New("an internal error")}
 	}
@@ -258,7 +260,7 @@ func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
 	gateway := &failsFor{officer: "an"}
 	c := newNotifyingCity(t, ProcedureTexts["permit"], gateway)
 	for _, officer := range []string{"an", "binh"} {
-		settings := notification.NotificationSettings{Officer: officer, Topics: view.OfficerTopics, Phone: "0912345678"}
+		settings := notification.NotificationSettings{Officer: officer, Topics: notification.OfficerTopics, Phone: "0912345678"}
 		Must(t, ErrOf(notification.For(c.Client).SetSettings(t.Context(), settings)))
 	}
 	for _, officer := range []string{"an", "binh"} {
@@ -267,7 +269,7 @@ func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
 		c.Act(id, "back", "chi")
 	}
 	Must(t, errors.Join(c.Advance(t.Context(), Monday.Add(time.Minute)), c.Advance(t.Context(), Monday.Add(2*time.Minute))))
-	if !slices.ContainsFunc(gateway.Take(), func(n view.Notification) bool { return n.To.Officer == "binh" }) {
+	if !slices.ContainsFunc(gateway.Take(), func(n outbound.Notification) bool { return n.To.Officer == "binh" }) {
 		t.Errorf("Binh was told nothing:\n%s", c.log)
 	}
 }
@@ -338,10 +340,10 @@ func TestAnOfficersNotificationsMustFailForADayToRaiseAnAlert(t *testing.T) {
 		}
 		all, err := admin.Alerts(ctx, c.Engine)
 		Must(t, err)
-		return slices.ContainsFunc(all, func(a view.Alert) bool { return a.What == "notifications" && a.District == "ward" && a.IsDue() })
+		return slices.ContainsFunc(all, func(a adminview.Alert) bool { return a.What == "notifications" && a.District == "ward" && a.IsDue() })
 	}
-	first, unwanted := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(47*time.Hour)
-	again, lasting := isDueAfter(time.Hour, view.OfficerTopics...), isDueAfter(25*time.Hour, view.OfficerTopics...)
+	first, unwanted := isDueAfter(time.Hour, notification.OfficerTopics...), isDueAfter(47*time.Hour)
+	again, lasting := isDueAfter(time.Hour, notification.OfficerTopics...), isDueAfter(25*time.Hour, notification.OfficerTopics...)
 	if first || unwanted || again || !lasting {
 		t.Errorf("due after an hour: %t; when nothing is owed: %t; after another hour two days later: %t; a day after that: %t",
 			first, unwanted, again, lasting)

@@ -5,13 +5,14 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // message returns the subject and the text of what the applicant is owed, in the language of their case. The case
 // needs its personal values, which say how the result is to be delivered. The text has none of them. site is the
 // address of the pages, without a final slash; "" leaves links out.
-func (a *applicant) message(site string) view.Notification {
+func (a *applicant) message(site string) outbound.Notification {
 	body := &i18n.Printer{Lang: a.Lang}
 	body.Line("%s", body.Say(`Dear applicant,
 
@@ -48,11 +49,11 @@ About your case %s (%s):
 	if a.owed.replaces == view.TopicResult {
 		subject += body.Say(" (correction)")
 	}
-	return view.Notification{
+	return outbound.Notification{
 		ReplyTo:  a.progress.Desk.Email,
 		Topics:   []view.Topic{a.owed.topic},
 		Language: a.Lang,
-		Subject:  view.OneLine(subject),
+		Subject:  oneLine(subject),
 		Text:     body.String(),
 	}
 }

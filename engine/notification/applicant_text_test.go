@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 // withDelivery is a permit whose desk may apologise, and whose signature issues the result with or without a file.
@@ -36,11 +36,11 @@ func (c *notifyingCity) openWithContact(resultBy string) string {
 
 // wantHeadline checks the one notification that the applicant of a case gets within an hour. It must have the headline
 // of their page, which is returned in English.
-func (c *notifyingCity) wantHeadline(id string) (view.Notification, string) {
+func (c *notifyingCity) wantHeadline(id string) (outbound.Notification, string) {
 	c.T.Helper()
 	ctx := c.T.Context()
 	Must(c.T, c.Advance(ctx, Monday.Add(time.Hour)))
-	var sent []view.Notification
+	var sent []outbound.Notification
 	for _, message := range c.Take() {
 		if message.To.Email == citizen {
 			sent = append(sent, message)

@@ -10,13 +10,14 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // printer is a Sender that prints each notification. A real program uses package adapters/mail or adapters/httppost.
 type printer struct{}
 
-func (printer) SendNotification(_ context.Context, n view.Notification) error {
+func (printer) SendNotification(_ context.Context, n outbound.Notification) error {
 	fmt.Println(n.To.Officer, n.To.Phone, n.Topics)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -27,7 +28,7 @@ type loginNotification struct {
 
 // notification words the alert in a language: what was done, by whom and when. Without a substitute, units or a login,
 // it is about a slip that resets the password. The caller fills in the id and the recipient.
-func (n loginNotification) notification(lang i18n.Lang) view.Notification {
+func (n loginNotification) notification(lang i18n.Lang) outbound.Notification {
 	p := &i18n.Printer{Lang: lang}
 	subject := p.Say("A slip to reset your password was issued")
 	detail := p.Say("Whoever has that slip can set a new password and act in your name.")
@@ -48,5 +49,7 @@ func (n loginNotification) notification(lang i18n.Lang) view.Notification {
 	p.Line("%s", p.Say("Hello %s,\n", n.name))
 	p.Line("%s", p.Say("%s at %s. Done by: %s.\n%s\n", subject, view.FormatTime(n.at, n.zone), n.by, detail))
 	p.Line("%s", p.Say("If you did not ask for this, tell a leader or another administrator at once."))
-	return view.Notification{Topics: []view.Topic{view.TopicLogin}, Language: lang, Subject: subject, Text: p.String()}
+	return outbound.Notification{
+		Topics: []view.Topic{view.TopicLogin}, Language: lang, Subject: subject, Text: p.String(),
+	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/plugin"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 // Plugin makes an engine send notifications. Add it to the Plugins of [engine.Config]. It is immutable, so several
@@ -86,7 +86,7 @@ type Config struct {
 func (c *Config) hasSender() bool { return c.Mail != nil || c.Gateway != nil }
 
 // senderTo returns the sender that reaches a recipient, or nil if there is none, and the name of its destination.
-func (c *Config) senderTo(to view.Recipient) (sender Sender, destination string) {
+func (c *Config) senderTo(to outbound.Recipient) (sender Sender, destination string) {
 	prefersGateway := to.Officer != "" && to.Phone != "" && c.Gateway != nil
 	if c.Mail != nil && to.Email != "" && !prefersGateway {
 		return c.Mail, mailDestination
@@ -95,7 +95,7 @@ func (c *Config) senderTo(to view.Recipient) (sender Sender, destination string)
 }
 
 // reaches reports whether any sender reaches a recipient.
-func (c *Config) reaches(to view.Recipient) bool {
+func (c *Config) reaches(to outbound.Recipient) bool {
 	sender, _ := c.senderTo(to)
 	return sender != nil
 }
@@ -109,7 +109,7 @@ type Sender interface {
 	// is not tried again, nor any other to the same address if IsAddress is set. No list of applicants' addresses is
 	// kept, so each of their cases tries once. After any other error only this notification is tried again. The error
 	// is stored and logged, so it must not name the recipient.
-	SendNotification(context.Context, view.Notification) error
+	SendNotification(context.Context, outbound.Notification) error
 }
 
 // notifier sends the notifications of one engine.

@@ -54,7 +54,7 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 //
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
 // [errs.ErrNotFound] if the officer is unknown. It returns [errs.ErrInvalid] for a topic that is not among
-// [view.OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
+// [OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
 // digits, or a client of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
 	// The settings are stored without a time, so they can be changed while the system clock is not trusted.
@@ -83,7 +83,7 @@ func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc No
 // choicesOf returns the stored form of settings, or ErrInvalid.
 func choicesOf(s NotificationSettings) (choices, error) {
 	for _, topic := range s.Topics {
-		if !slices.Contains(view.OfficerTopics, topic) {
+		if !slices.Contains(OfficerTopics, topic) {
 			return choices{}, errs.New(errs.ErrInvalid, "there is no topic «%s»", string(topic)).
 				WithHint("choose among reminder, returned, due, digest and late")
 		}
@@ -108,10 +108,10 @@ type choices struct {
 	Phone    string       `json:",omitempty"`
 }
 
-// otherTopics returns the elements of [view.OfficerTopics] that are not among topics.
+// otherTopics returns the elements of [OfficerTopics] that are not among topics.
 func otherTopics(topics []view.Topic) []view.Topic {
 	isAmong := func(topic view.Topic) bool { return slices.Contains(topics, topic) }
-	return slices.DeleteFunc(slices.Clone(view.OfficerTopics), isAmong)
+	return slices.DeleteFunc(slices.Clone(OfficerTopics), isAmong)
 }
 
 // settingsOf returns the settings of an officer. If their choices cannot be read, it returns the defaults beside the

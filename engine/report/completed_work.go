@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // officerWork collects from accounts the work of one officer, and when others did a step. It also has what the officer
@@ -118,7 +118,7 @@ func (w *CompletedWork) finishWith(c *presenter.Case, entry *casefile.Entry, tit
 	w.For = orNull(entry.For)
 	w.ForName = c.NameAt(entry.For, entry.At)
 	if entry.For == casefile.Applicant { // a keyword and no officer's id, so NameAt has no name for it
-		w.ForName = view.Keyword(entry.For).In(c.Lang)
+		w.ForName = procedure.Keyword(entry.For).In(c.Lang)
 	}
 }
 
@@ -153,7 +153,7 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.Allowed = new(row.Allowed.Seconds())
 		work.StepExcess = row.Excess.Seconds()
 		work.Due = timeOrNull(visit.Due)
-		work.DueIsProvisional = view.IsProvisional(c.Calendar(), visit.Due)
+		work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), visit.Due)
 	}
 
 	// Unruled names the officer who held the case, even if a ruling has since charged the time to somebody else.

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // passedCases counts the cases of buck-passing by their day and their passers.
@@ -122,7 +122,7 @@ func (o *overview) isScopedToDistrict(ctx context.Context) (bool, error) {
 // setPassedInAll replaces the sums of the districts' buck-passing, which lack chains and may have a case twice.
 func (o *overview) setPassedInAll(passed passedCases) {
 	period, weeks := o.sumCounts(passed.countsFor())
-	o.doc.Passed = &view.Passed{BuckPassing: int64(period.BuckPassing), Explained: int64(period.Explained)}
+	o.doc.Passed = &auditview.Passed{BuckPassing: int64(period.BuckPassing), Explained: int64(period.Explained)}
 	for i, week := range weeks {
 		o.doc.Weeks[i].BuckPassing = week.BuckPassing
 		o.doc.Weeks[i].Explained = week.Explained

@@ -1,11 +1,7 @@
 package view
 
 import (
-	"time"
-
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -20,15 +16,6 @@ type Answer struct {
 
 	// Effects say whose excess a ruling or a revocation has changed. They are empty for any other command, and for a retry.
 	Effects []Effect `json:"-"`
-}
-
-// ExpiryWarning returns the warning for a case that is opened on a date after the last one of
-// its procedure version, or the zero Text.
-func ExpiryWarning(m *procedure.Machine, at time.Time, local calendar.Zone) i18n.Text {
-	if m.Legal.To == 0 || local.DateOf(at) <= m.Legal.To {
-		return i18n.Text{}
-	}
-	return i18n.T("Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version", m.Version, local.FormatDate(m.Legal.To))
 }
 
 // RefusalDetail explains why a command is not possible, and lists the events that are.

@@ -18,6 +18,7 @@ import (
 var userFacing = []string{
 	"engine", "engine/auth/signin", "engine/finding", "engine/internal/presenter", "engine/internal/replay", "engine/view",
 	"engine/admin", "engine/audit", "engine/backup", "engine/notification", "engine/report", "engine/notification/webhook",
+	"engine/admin/adminview", "engine/audit/auditview", "engine/calendar/timetext",
 	"engine/errs", "engine/internal/indicator/shipped", "engine/internal/attachment", "engine/auth",
 	"engine/internal/core", "engine/internal/core/*",
 	"engine/internal/command", "engine/internal/query", "engine/internal/upload", "engine/internal/background",

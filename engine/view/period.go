@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -67,7 +68,7 @@ func (p Period) Title() i18n.Text {
 
 	switch year, month, quarter := p.parse(); {
 	case month > 0:
-		return formatTime(time.Date(year, time.Month(month), 1, 0, 0, 0, 0, time.UTC), "date_layout::January 2006")
+		return timetext.Format(time.Date(year, time.Month(month), 1, 0, 0, 0, 0, time.UTC), "date_layout::January 2006")
 	case quarter > 0:
 		quarters := [...]i18n.Msg{"Q1 %d", "Q2 %d", "Q3 %d", "Q4 %d"}
 		return i18n.T(quarters[quarter-1], year)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // LinkedCase is another case of the same matter.
@@ -43,7 +44,7 @@ func (v *CaseDetail) Way(lang i18n.Lang) (lines []WayLine) {
 		add(i18n.T("First received"), FormatTime(*v.Received, v.Zone))
 	}
 	for _, earlier := range v.Trail {
-		ending := Keyword(earlier.Outcome).In(lang) + " " + FormatTime(earlier.Ended, v.Zone)
+		ending := procedure.Keyword(earlier.Outcome).In(lang) + " " + FormatTime(earlier.Ended, v.Zone)
 		add(i18n.T("Earlier case"), earlier.DistrictTitle, earlier.Number, ending)
 	}
 	if to := v.TransferredTo; to != nil {

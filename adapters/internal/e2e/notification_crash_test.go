@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -87,7 +88,7 @@ func openCrashStore(ctx context.Context, kind, db string) (store.Store, error) {
 // announcedMail prints a line just before each attempt.
 type announcedMail struct{ notification.Sender }
 
-func (m announcedMail) SendNotification(ctx context.Context, n view.Notification) error {
+func (m announcedMail) SendNotification(ctx context.Context, n outbound.Notification) error {
 	fmt.Println()
 	return m.Sender.SendNotification(ctx, n)
 }

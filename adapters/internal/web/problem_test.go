@@ -14,13 +14,14 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func TestClassify(t *testing.T) {
-	_, unparsed := view.ParseAsOf("soon", calendar.Vietnam.Zone())
+	_, unparsed := timetext.ParseAsOf("soon", calendar.Vietnam.Zone())
 	for _, c := range []struct {
 		err    error
 		code   string

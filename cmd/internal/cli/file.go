@@ -12,8 +12,8 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // OpenInput is like [OpenFile], but "-" means standard input.
@@ -209,7 +209,7 @@ func checkOverwritable(name string) error {
 		return BadInput("%q is a database or a backup, so it was not overwritten; choose another name", name)
 	case sealStart.Match(start):
 		return BadInput("%q is a seal, so it was not overwritten; choose another name", name)
-	case proof != nil && string(proof[1]) != view.ProofFormat:
+	case proof != nil && string(proof[1]) != auditview.ProofFormat:
 		return BadInput("%q is a proof from another release of motcua, so it was not overwritten; choose another name with --out", name)
 	}
 	return nil

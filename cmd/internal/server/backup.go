@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -395,17 +396,17 @@ const (
 )
 
 // alerts returns the alert about the age of the newest backup, and one if the folder has backups of another database.
-func (b *Backups) alerts(now time.Time) (all []view.Alert) {
+func (b *Backups) alerts(now time.Time) (all []adminview.Alert) {
 	if others := b.others.Load(); others != nil && slices.ContainsFunc(*others, exists) {
-		all = append(all, view.Alert{
-			What: "backup_foreign", Left: view.AtOnce,
+		all = append(all, adminview.Alert{
+			What: "backup_foreign", Left: adminview.AtOnce,
 			Cause:  i18n.T("The backup folder has backups of another database."),
 			Remedy: i18n.T("If cases are missing, ask the server's operator to restore from the files that the server log names. Otherwise, move those files away."),
 		})
 	}
 
 	due := calendar.Later(b.lastTime().Add(backupAge), b.since.Load().Add(backupGrace))
-	return append(all, view.Alert{
+	return append(all, adminview.Alert{
 		What: "backup", Left: due.Sub(now),
 		Cause:  i18n.T("The nightly backup has not been made."),
 		Remedy: i18n.T("Ask the server's operator to find the reason in the server log. The server retries every ten minutes."),

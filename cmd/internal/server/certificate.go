@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/crypto/acme/autocert"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // replaceBy returns when somebody must act on a certificate: a sixth of its life before it expires, but at least a day
@@ -22,15 +22,15 @@ func replaceBy(c *x509.Certificate) time.Time {
 	return c.NotAfter.Add(-margin)
 }
 
-var certificateFailure = view.Alert{
+var certificateFailure = adminview.Alert{
 	What:   "certificate",
 	Cause:  i18n.T("The HTTPS certificate cannot be read, so the server keeps using the old one."),
 	Remedy: i18n.T("Ask the server's operator to check the certificate and key files."),
 }
 
 // certificateAlert returns the alert about a certificate that must be replaced by some time before it expires.
-func certificateAlert(expires, due time.Time, remedy i18n.Text) []view.Alert {
-	return []view.Alert{{
+func certificateAlert(expires, due time.Time, remedy i18n.Text) []adminview.Alert {
+	return []adminview.Alert{{
 		What: "certificate", Left: time.Until(due), Remedy: remedy,
 		Cause: i18n.T("The server's HTTPS certificate is valid only until %s.", expires.Local().Format(time.DateOnly)),
 	}}
@@ -71,7 +71,7 @@ func tlsConfig(get func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Co
 
 // alerts reloads the files, and returns the alert about the certificate that is served afterwards. Any certificate of
 // its chain may be the first to expire.
-func (f *certificateFiles) alerts(context.Context) ([]view.Alert, error) {
+func (f *certificateFiles) alerts(context.Context) ([]adminview.Alert, error) {
 	loadErr := f.load()
 	pair := f.current.Load()
 
@@ -92,8 +92,8 @@ func (f *certificateFiles) alerts(context.Context) ([]view.Alert, error) {
 
 // acmeAlerts returns the source of the alert about a host's certificate from an ACME authority. There is none before
 // the first visit.
-func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view.Alert, error) {
-	return func(ctx context.Context) ([]view.Alert, error) {
+func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]adminview.Alert, error) {
+	return func(ctx context.Context) ([]adminview.Alert, error) {
 		stored, err := cache.Get(ctx, host)
 		if errors.Is(err, autocert.ErrCacheMiss) {
 			return nil, nil
@@ -113,7 +113,7 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]view
 
 // alerts returns the alert about the root. It is due a month before a restart would replace the root, because every
 // desk must then install the new one.
-func (a *authority) alerts(context.Context) ([]view.Alert, error) {
+func (a *authority) alerts(context.Context) ([]adminview.Alert, error) {
 	replaceableFrom := a.root.NotAfter.Add(-leafLife) // see openAuthority
 	remedy := i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")
 	return certificateAlert(a.root.NotAfter, replaceableFrom.AddDate(0, -1, 0), remedy), nil

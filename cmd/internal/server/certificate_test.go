@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/admin/adminview"
 )
 
 // newCertificate returns a certificate with a name and a life, and its key, as PEM.
@@ -49,7 +49,7 @@ func TestACertificateIsAnnouncedAndThenReloaded(t *testing.T) {
 	must(t, err)
 	address := run(t, s)
 	// await waits for the server's first alert to be as wanted, and returns the name on the certificate that it then serves.
-	await := func(wanted func(view.Alert) bool) string {
+	await := func(wanted func(adminview.Alert) bool) string {
 		t.Helper()
 		for deadline := time.Now().Add(time.Minute); !slices.ContainsFunc(s.Alerts(t.Context()), wanted); time.Sleep(20 * time.Millisecond) {
 			if time.Now().After(deadline) {
@@ -65,11 +65,13 @@ func TestACertificateIsAnnouncedAndThenReloaded(t *testing.T) {
 
 	certificate, key = newCertificate(t, "renewed", 90)
 	must(t, os.WriteFile(settings.Certificate, certificate, 0o600))
-	if served := await(func(a view.Alert) bool { return strings.Contains(a.Cause.EN, "cannot be read") }); served != "old by h2" {
+	if served := await(func(a adminview.Alert) bool { return strings.Contains(a.Cause.EN, "cannot be read") }); served != "old by h2" {
 		t.Errorf("with only one file replaced, the server serves %s", served)
 	}
 	must(t, os.WriteFile(settings.Key, key, 0o600))
-	if served := await(func(a view.Alert) bool { return a.What == "certificate" && a.Left.Round(time.Hour) == 76*24*time.Hour }); served != "renewed by h2" {
+	if served := await(func(a adminview.Alert) bool {
+		return a.What == "certificate" && a.Left.Round(time.Hour) == 76*24*time.Hour
+	}); served != "renewed by h2" {
 		t.Errorf("with both files replaced, the server serves %s", served)
 	}
 }

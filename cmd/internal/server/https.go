@@ -17,8 +17,8 @@ import (
 	"golang.org/x/crypto/acme/autocert"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Words that [Settings] accept in place of addresses.
@@ -97,7 +97,7 @@ type HTTPSListener struct {
 	site     string
 	root     []byte // nil if the certificate comes from an authority
 	config   *tls.Config
-	alerts   func(context.Context) ([]view.Alert, error) // about the certificate
+	alerts   func(context.Context) ([]adminview.Alert, error) // about the certificate
 	accepted chan net.Conn
 	closed   context.Context
 }

@@ -19,7 +19,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/server"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/admin/adminview"
 )
 
 func TestAnAnonymousBodyIsSmall(t *testing.T) {
@@ -87,7 +87,7 @@ func TestADamagedFileRaisesAnAlertThatNamesTheBackup(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(ctx, l) }()
 
-	namesBackup := func(a view.Alert) bool {
+	namesBackup := func(a adminview.Alert) bool {
 		return a.What == "write_file" && a.IsDue() && strings.Contains(a.Remedy.EN, filepath.Base(backups[0]))
 	}
 	for end := time.Now().Add(time.Minute); !slices.ContainsFunc(s.Alerts(ctx), namesBackup); time.Sleep(50 * time.Millisecond) {
@@ -134,7 +134,7 @@ func TestAServerThatFindsANewerSchemaSaysSoAndIsNotReady(t *testing.T) {
 	if status, body := get(t, readyz); status != http.StatusServiceUnavailable || !strings.Contains(body, cause) {
 		t.Errorf("after the upgrade, /readyz answers %d: %s", status, body)
 	}
-	isAboutVersion := func(a view.Alert) bool { return a.What == "write_version" && a.IsDue() }
+	isAboutVersion := func(a adminview.Alert) bool { return a.What == "write_version" && a.IsDue() }
 	for end := time.Now().Add(time.Minute); !slices.ContainsFunc(s.Alerts(ctx), isAboutVersion); {
 		if time.Now().After(end) {
 			t.Fatalf("the alerts are %+v", s.Alerts(ctx))

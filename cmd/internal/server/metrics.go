@@ -10,8 +10,8 @@ import (
 
 	"github.com/VictoriaMetrics/metrics"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/report"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // observe records the duration of a request by route and status.
@@ -62,7 +62,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 }
 
 // writeAlerts writes the time that is left for the most urgent alert of each kind. alerts are sorted by that time.
-func writeAlerts(e exposition, alerts []view.Alert) {
+func writeAlerts(e exposition, alerts []adminview.Alert) {
 	e.family("motcua_seconds_left", "gauge", "The time left until somebody must act. If it is negative, the server log says why and what to do.")
 	written := map[string]bool{}
 	for _, a := range alerts {

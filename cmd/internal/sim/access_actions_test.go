@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -29,7 +30,7 @@ func (w *world) manageToken(s step) {
 	if s.get("do") == "new" {
 		w.change(s, http.MethodPost, "/tokens", map[string]any{"days": 30})
 	} else if got := w.call(s.get("by"), http.MethodGet, "/tokens", nil); got.ok() {
-		tokens := decode[view.Tokens](w, got).Tokens
+		tokens := decode[authview.Tokens](w, got).Tokens
 		if len(tokens) > 0 && w.change(s, http.MethodDelete, "/tokens/"+tokens[0].ID, nil).isAccepted && tokens[0].Service != nil {
 			w.token = ""
 		}

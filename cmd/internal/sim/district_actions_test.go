@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -236,8 +237,8 @@ func drawCancellation(w *world, _ dice, s step) (step, bool) {
 
 // cancelPlan cancels the first file that waits for its date.
 func (w *world) cancelPlan(s step) {
-	history := decode[view.RegisterHistory](w, w.call(cityAdministrator, http.MethodGet, "/districts/"+wardA+"/history", nil))
-	if i := slices.IndexFunc(history.Plans, func(p view.Plan) bool { return p.ID != "" }); i >= 0 {
+	history := decode[adminview.RegisterHistory](w, w.call(cityAdministrator, http.MethodGet, "/districts/"+wardA+"/history", nil))
+	if i := slices.IndexFunc(history.Plans, func(p adminview.Plan) bool { return p.ID != "" }); i >= 0 {
 		w.change(s, http.MethodDelete, "/districts/"+wardA+"/plans/"+history.Plans[i].ID, nil)
 	}
 }

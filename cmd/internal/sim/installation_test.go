@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
@@ -35,7 +36,7 @@ type installation struct {
 	access  *signin.Access
 	handler http.Handler
 	nightly *server.Backups
-	alerts  func(context.Context) []view.Alert
+	alerts  func(context.Context) []adminview.Alert
 }
 
 // database returns the path of the live database. Its attachments are in a folder beside it.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -26,7 +27,7 @@ type progress struct {
 
 // isAlerted reports whether the server's list of alerts has a line that is due.
 func isAlerted(w *world, what string) bool {
-	return slices.ContainsFunc(w.alerts(w.ctx), func(a view.Alert) bool { return a.What == what && a.IsDue() })
+	return slices.ContainsFunc(w.alerts(w.ctx), func(a adminview.Alert) bool { return a.What == what && a.IsDue() })
 }
 
 // checkRefusals allows one attempt at a mailbox that does not exist, and another in each case that a transfer has taken

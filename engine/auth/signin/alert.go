@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -44,7 +45,7 @@ func (g *grant) isReplacedBy(other grant) bool {
 // due 14 days before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again
 // after the expiry, unless the token is revoked, is replaced or is of no use for another reason. The alert for a token
 // that lives less than a week only counts down to the expiry, and then ends. Alerts checks no right and writes nothing.
-func (a *Access) Alerts(ctx context.Context) ([]view.Alert, error) {
+func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return nil, err
@@ -56,10 +57,11 @@ func (a *Access) Alerts(ctx context.Context) ([]view.Alert, error) {
 		return nil, err
 	}
 
-	var alerts []view.Alert
+	var alerts []adminview.Alert
 	for _, tokens := range tokensByHolder(items) {
 		for _, token := range tokens {
-			alert := view.Alert{What: "token", District: token.district, Left: token.Expires.Sub(now) - token.notice()}
+			left := token.Expires.Sub(now) - token.notice()
+			alert := adminview.Alert{What: "token", District: token.district, Left: left}
 			// An alert about a token that nobody revokes must end some time, and one about a replaced token asks for
 			// what has been done. Left is -notice at the expiry, so the alert outlasts that by one more notice.
 			isLongExpired := alert.Left < -2*token.notice()
@@ -109,7 +111,7 @@ func (g *grant) serviceName() string {
 
 // explain adds the cause and the remedy to the alert about a token. It reports false if the token is of no use here
 // anyway, or if the roster of its district cannot be read.
-func (a *Access) explain(ctx context.Context, alert *view.Alert, token *grant) bool {
+func (a *Access) explain(ctx context.Context, alert *adminview.Alert, token *grant) bool {
 	// One district that cannot be read must not suppress the alerts of the others, so the error is dropped.
 	roster, err := a.roster(ctx, token.district)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -46,18 +47,18 @@ const idLength = 12
 // in the response, and cannot be retrieved later. The token is valid for life, unless it is revoked or the officer
 // loses their post. If they made it themselves, it is also refused once they gain a post that requires a second
 // factor. life is at most MaxTokenLife.
-func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (view.Token, error) {
+func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (authview.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	officer = cmp.Or(officer, c.who.Officer)
 	if err := c.engine.InDistrict(district).Can(ctx, auth.OpTokenNew, officer); err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 
 	token := grant{district: district, Officer: officer, By: c.who}
 	if !c.isOperator() {
 		needsFactor, err := c.access.needsFactor(ctx, c.who)
 		if err != nil {
-			return view.Token{}, err
+			return authview.Token{}, err
 		}
 		token.PasswordOnly = !needsFactor
 	}
@@ -70,9 +71,9 @@ func (c *Client) isOperator() bool { return c.who.Officer == "" }
 
 // issueToken stores a token and describes it, with its secret. The caller has checked the right to issue it. If the
 // roster cannot be read afterwards, it returns the token beside the error, because the secret cannot be had again.
-func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration) (view.Token, error) {
+func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration) (authview.Token, error) {
 	if life <= 0 || life > MaxTokenLife {
-		return view.Token{}, &errs.Error{
+		return authview.Token{}, &errs.Error{
 			Kind:    errs.ErrInvalid,
 			Message: i18n.T("a token's lifetime must be greater than zero and at most 366 days"),
 		}
@@ -80,7 +81,7 @@ func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration
 
 	secret, token, err := c.access.issue(ctx, kv.Token, token, life)
 	if err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 
 	roster, err := c.access.roster(ctx, token.district)
@@ -93,13 +94,13 @@ func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration
 }
 
 // describe returns a token as it is listed, without its secret.
-func (c *Client) describe(token *grant, roster Roster) view.Token {
+func (c *Client) describe(token *grant, roster Roster) authview.Token {
 	name := cmp.Or(roster.People[token.Officer].Name, token.Officer)
 	if token.Service != nil {
 		name = token.Service.Name
 	}
 
-	return view.Token{
+	return authview.Token{
 		ID:            token.id(),
 		District:      token.district,
 		DistrictTitle: roster.Title.In(c.lang),
@@ -114,22 +115,22 @@ func (c *Client) describe(token *grant, roster Roster) view.Token {
 
 // Tokens returns the valid and the suspended tokens of a district's lineage that the caller may see, the oldest
 // first.
-func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, error) {
+func (c *Client) Tokens(ctx context.Context, district string) (authview.Tokens, error) {
 	now, err := c.access.engine.Now(ctx)
 	if err != nil {
-		return view.Tokens{}, err
+		return authview.Tokens{}, err
 	}
 	tokens, err := c.tokens(ctx, auth.OpTokenList, district)
 	if err != nil {
-		return view.Tokens{}, err
+		return authview.Tokens{}, err
 	}
 
-	doc := view.Tokens{Tokens: []view.Token{}}
+	doc := authview.Tokens{Tokens: []authview.Token{}}
 	for i := range tokens {
 		token := &tokens[i]
 		roster, err := c.access.roster(ctx, token.district)
 		if err != nil {
-			return view.Tokens{}, err
+			return authview.Tokens{}, err
 		}
 
 		isSuspended := false
@@ -139,7 +140,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		case errors.Is(err, errs.ErrUnauthenticated): // it is invalid, as when its issuer has lost the right
 			continue
 		case err != nil:
-			return view.Tokens{}, err
+			return authview.Tokens{}, err
 		}
 
 		// checkToken tests neither the holder nor the expiry, and such tokens may still be stored.
@@ -150,7 +151,7 @@ func (c *Client) Tokens(ctx context.Context, district string) (view.Tokens, erro
 		}
 	}
 
-	slices.SortFunc(doc.Tokens, func(x, y view.Token) int {
+	slices.SortFunc(doc.Tokens, func(x, y authview.Token) int {
 		return cmp.Or(x.Made.Compare(y.Made), cmp.Compare(x.ID, y.ID))
 	})
 	return doc, nil
@@ -227,29 +228,29 @@ const NounToken errs.Noun = "token"
 // Invite returns a link, at the address server, with which an officer can set a password once,
 // within seven days, or three if they have one already. It cancels their earlier invitations; their
 // old password stays valid until they use the link.
-func (c *Client) Invite(ctx context.Context, district, officer, server string) (view.Invitation, error) {
+func (c *Client) Invite(ctx context.Context, district, officer, server string) (authview.Invitation, error) {
 	district = cmp.Or(district, c.who.District)
 	if err := c.engine.InDistrict(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
-		return view.Invitation{}, err
+		return authview.Invitation{}, err
 	}
 
 	invitation := grant{district: district, Officer: officer, By: c.who}
 	life, err := c.access.invitationLife(ctx, invitation.identity())
 	if err != nil {
-		return view.Invitation{}, err
+		return authview.Invitation{}, err
 	}
 	secret, invitation, err := c.access.issue(ctx, kv.Invitation, invitation, life)
 	if err != nil {
-		return view.Invitation{}, err
+		return authview.Invitation{}, err
 	}
 
 	// The earlier invitations end only once the new one is stored, so a failure to issue it leaves them valid.
 	isEarlier := func(other *grant) bool { return other.Officer == officer && other.name != invitation.name }
 	if err := c.access.deleteGrants(ctx, kv.Invitation, district, isEarlier); err != nil {
-		return view.Invitation{}, err
+		return authview.Invitation{}, err
 	}
 
-	return view.Invitation{
+	return authview.Invitation{
 		District: district,
 		Officer:  officer,
 		Until:    invitation.Expires,

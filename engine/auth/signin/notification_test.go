@@ -7,13 +7,13 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/notification"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 // recipients is a gateway that keeps to whom it has sent.
 type recipients []string
 
-func (r *recipients) SendNotification(_ context.Context, n view.Notification) error {
+func (r *recipients) SendNotification(_ context.Context, n outbound.Notification) error {
 	*r = append(*r, n.To.Officer)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/view"
@@ -15,49 +16,49 @@ import (
 // keep the token, or "".
 func (c *Client) newProvinceToken(
 	ctx context.Context, keeper string, service view.Service, life time.Duration,
-) (view.Token, error) {
+) (authview.Token, error) {
 	// isOperator would also be true for a service that acts for no officer. No service has this right, so this check
 	// turns them away first.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 	if !c.isOperator() {
-		return view.Token{}, errs.New(errs.ErrDenied, "an administrator cannot issue a token for a whole province").
+		return authview.Token{}, errs.New(errs.ErrDenied, "an administrator cannot issue a token for a whole province").
 			WithHint("ask the server's operator")
 	}
 	if !isOnlyForApplicants(&service) {
-		return view.Token{}, errs.New(errs.ErrInvalid, "the token of a province can act only for applicants")
+		return authview.Token{}, errs.New(errs.ErrInvalid, "the token of a province can act only for applicants")
 	}
 
 	members, err := c.access.districtsOfProvince(ctx, service.Province)
 	if err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 	switch {
 	case len(members) == 0:
-		return view.Token{}, errs.New(errs.ErrInvalid, "no district names the province «%s»", service.Province)
+		return authview.Token{}, errs.New(errs.ErrInvalid, "no district names the province «%s»", service.Province)
 	case keeper == "":
 		keeper = members[0]
 	case !slices.Contains(members, keeper):
-		return view.Token{}, errs.New(errs.ErrInvalid, "that district is not in the province «%s»", service.Province)
+		return authview.Token{}, errs.New(errs.ErrInvalid, "that district is not in the province «%s»", service.Province)
 	}
 
 	// The name gives access to the cases of the service's applicants, so no administrator's token in the province may
 	// have it.
 	for _, district := range members {
 		if err := c.checkNameForOperator(ctx, district, service.Name); err != nil {
-			return view.Token{}, err
+			return authview.Token{}, err
 		}
 	}
 
 	// The name is reserved last, so that a refused request reserves nothing. If that fails, the secret is withheld.
 	token, err := c.newServiceToken(ctx, keeper, service, life)
 	if err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 	reservation := reservationName(service.Province, service.Name)
 	if err := kv.ReservedService.Put(ctx, c.access.items, kv.WholeStore, reservation, true); err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 	return token, nil
 }

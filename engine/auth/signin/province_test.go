@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -29,13 +30,13 @@ func newProvinces(t *testing.T) *office {
 }
 
 // issueAsAdministrator has the administrator of a district issue a token for applicants.
-func (o *office) issueAsAdministrator(district, name string) (view.Token, error) {
+func (o *office) issueAsAdministrator(district, name string) (authview.Token, error) {
 	administrator := o.As(view.Identity{District: district, Officer: "gam"}, i18n.EN)
 	return administrator.NewServiceToken(o.Context(), "", view.Service{Name: name, ForApplicants: true}, day)
 }
 
 // wantServed checks in which districts a token acts for applicants.
-func (o *office) wantServed(token view.Token, want ...string) {
+func (o *office) wantServed(token authview.Token, want ...string) {
 	o.Helper()
 	who, err := o.AuthenticateToken(o.Context(), token.Secret)
 	must(o, err)

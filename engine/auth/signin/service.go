@@ -11,7 +11,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
@@ -34,7 +36,7 @@ import (
 // task, a service that could do nothing, or a life that is out of range.
 func (c *Client) NewServiceToken(
 	ctx context.Context, district string, service view.Service, life time.Duration,
-) (view.Token, error) {
+) (authview.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	service.District = "" // that of the token counts
 	if service.Province != "" {
@@ -46,16 +48,16 @@ func (c *Client) NewServiceToken(
 // newServiceToken is [Client.NewServiceToken] once the district that keeps the token is known.
 func (c *Client) newServiceToken(
 	ctx context.Context, district string, service view.Service, life time.Duration,
-) (view.Token, error) {
+) (authview.Token, error) {
 	client := c.engine.InDistrict(district)
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 	// The right above is open to a caller with a token, but this one is not. Otherwise a stolen token could issue
 	// another that outlives its revocation. It is checked in the caller's own district, because an administrator who is
 	// delegated from another district does not have it in this one.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 
 	service.Procedures = slices.Compact(slices.Sorted(slices.Values(service.Procedures)))
@@ -63,19 +65,19 @@ func (c *Client) newServiceToken(
 	// The right to act for heads includes that to act for officers.
 	service.ForOfficers = service.ForOfficers || service.ForHeads
 	if err := checkService(ctx, client, &service); err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 
 	// With such a token, an administrator could sign as a head without that head's second factor.
 	if service.ForHeads && !c.isOperator() {
-		return view.Token{}, &errs.Error{
+		return authview.Token{}, &errs.Error{
 			Kind:    errs.ErrDenied,
 			Message: i18n.T("an administrator cannot let a service act for heads"),
 			Hint:    i18n.T("ask the server's operator"),
 		}
 	}
 	if err := c.checkName(ctx, district, service.Name); err != nil {
-		return view.Token{}, err
+		return authview.Token{}, err
 	}
 
 	token := grant{district: district, Service: &service, By: c.who}
@@ -178,7 +180,7 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 		return err
 	}
 
-	isOperatorsToken := func(change view.RegisterChange) bool {
+	isOperatorsToken := func(change adminview.RegisterChange) bool {
 		// The register names the operator as CommandLine.
 		if change.Kind != register.TokenKind || change.By != register.CommandLine {
 			return false

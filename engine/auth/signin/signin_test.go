@@ -9,10 +9,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -119,14 +119,14 @@ func must(t testing.TB, err error) {
 // operator is the client that checks no right.
 func (o *office) operator() *signin.Client { return o.Operator(i18n.EN) }
 
-func (o *office) token(district, officer string, life time.Duration) view.Token {
+func (o *office) token(district, officer string, life time.Duration) authview.Token {
 	o.Helper()
 	token, err := o.operator().NewToken(o.Context(), district, officer, life)
 	must(o, err)
 	return token
 }
 
-func (o *office) tokens(district string) []view.Token {
+func (o *office) tokens(district string) []authview.Token {
 	o.Helper()
 	all, err := o.operator().Tokens(o.Context(), district)
 	must(o, err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -111,7 +112,7 @@ func TestWhoManagesTokens(t *testing.T) {
 		}
 		for _, district := range []string{"", "ward"} {
 			all, err := client.Tokens(t.Context(), district)
-			if slices.ContainsFunc(all.Tokens, func(x view.Token) bool { return x.ID == token.ID }) != c.sees {
+			if slices.ContainsFunc(all.Tokens, func(x authview.Token) bool { return x.ID == token.ID }) != c.sees {
 				t.Errorf("%+v lists in %q: %+v, %v", c.who, district, all, err)
 			}
 		}

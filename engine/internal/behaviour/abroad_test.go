@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
@@ -247,7 +248,7 @@ func TestLocalDatesFollowSummerTime(t *testing.T) {
 			t.Errorf("opened on %s: %d, %v", day, len(doc.Cases), err)
 		}
 	}
-	if end, err := view.ParseAsOf("2026-10-25", b.zone); err != nil || end.Add(calendar.Tick).Sub(b.at("2026-10-25T00:00")) != 25*time.Hour {
+	if end, err := timetext.ParseAsOf("2026-10-25", b.zone); err != nil || end.Add(calendar.Tick).Sub(b.at("2026-10-25T00:00")) != 25*time.Hour {
 		t.Errorf("the day on which summer time ends lasts until %v, %v", end, err)
 	}
 

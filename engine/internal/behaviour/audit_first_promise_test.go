@@ -8,13 +8,14 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // listedUnder returns the numbers of the cases that a successful audit lists under a check.
-func listedUnder(c *City, check view.Check) (numbers []string) {
+func listedUnder(c *City, check auditview.Check) (numbers []string) {
 	c.T.Helper()
 	verdict, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
 	if Must(c.T, err); !verdict.OK {
@@ -121,7 +122,7 @@ func TestTheAuditListsAChildThatGaveItselfTime(t *testing.T) {
 			}
 
 			shown := k.CaseOf("east", child)
-			listed := listedUnder(k.City, view.CheckOwnWord)
+			listed := listedUnder(k.City, auditview.CheckOwnWord)
 			if slices.Contains(listed, shown.Number) != isListed || shown.FirstPromise != nil {
 				t.Errorf("%s: the audit lists %q, and the child's promise is %+v", story, listed, shown.FirstPromise)
 			}

@@ -10,13 +10,13 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // checkOmitted checks that the audit fails, but reports on both districts.
-func (c *damageCity) checkOmitted(counted, omitted int64) view.Audit {
+func (c *damageCity) checkOmitted(counted, omitted int64) auditview.Audit {
 	c.T.Helper()
 	v, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})
 	Must(c.T, err)

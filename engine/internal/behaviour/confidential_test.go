@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
@@ -231,7 +232,7 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 				Input: map[string]any{"officer": "tan", engine.KeyReason: "because"},
 			}))) // a reader's own right
 			v, err := audit.Replay(ctx, c.Store, audit.Options{})
-			listed := slices.DeleteFunc(v.Findings, func(f view.AuditFinding) bool { return f.Check != view.CheckAdmission })
+			listed := slices.DeleteFunc(v.Findings, func(f auditview.AuditFinding) bool { return f.Check != auditview.CheckAdmission })
 			if Must(t, err); len(listed) != 1 || listed[0].By != entryOf(done).Actor || listed[0].Count != 1 {
 				t.Errorf("the audit lists %+v", listed)
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -136,7 +137,7 @@ func TestTheAuditListsAReplacementThatNeededMoreTime(t *testing.T) {
 		}
 		c.MustDo(opened.Case, "sign", "chi", march(x.signed, 9))
 
-		if listed := listedUnder(c, view.CheckFirstPromise); slices.Contains(listed, opened.Number) != x.isListed {
+		if listed := listedUnder(c, auditview.CheckFirstPromise); slices.Contains(listed, opened.Number) != x.isListed {
 			t.Errorf("%+v: the audit lists %q, and the replacement is %s", x, listed, opened.Number)
 		}
 	}

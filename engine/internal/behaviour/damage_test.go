@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
@@ -97,7 +98,7 @@ func (c *damageCity) work() {
 func (c *damageCity) hasAlert() bool {
 	alerts, err := admin.Alerts(c.T.Context(), c.Engine)
 	Must(c.T, err)
-	return slices.ContainsFunc(alerts, func(a view.Alert) bool {
+	return slices.ContainsFunc(alerts, func(a adminview.Alert) bool {
 		return a.What == "damage" && a.District == "ward" && a.Left < 0
 	})
 }

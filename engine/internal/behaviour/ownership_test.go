@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -22,7 +23,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // inspectedPermit asks the police in each of the three ways: by a written procedure, for an opinion, and for steps.
@@ -353,7 +353,7 @@ func checkListedAsUntraced(t *testing.T, alone store.Store, number string) {
 	verdict, err := audit.Replay(t.Context(), alone, audit.Options{})
 	Must(t, err)
 
-	isListed := slices.ContainsFunc(verdict.Findings, func(f view.AuditFinding) bool {
+	isListed := slices.ContainsFunc(verdict.Findings, func(f auditview.AuditFinding) bool {
 		return strings.Contains(f.Message.EN, "ask the sending office") && slices.Contains(f.Cases, number)
 	})
 	if !verdict.OK || !isListed {

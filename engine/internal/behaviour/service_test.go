@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
@@ -363,7 +364,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 
 	audit, err := audit.Replay(t.Context(), p.Store, audit.Options{})
 	Must(t, err)
-	if !audit.OK || !slices.ContainsFunc(audit.Findings, func(f view.AuditFinding) bool { return f.Check == view.CheckService && f.Count == 3 }) {
+	if !audit.OK || !slices.ContainsFunc(audit.Findings, func(f auditview.AuditFinding) bool { return f.Check == auditview.CheckService && f.Count == 3 }) {
 		t.Errorf("the audit: %+v", audit)
 	}
 }

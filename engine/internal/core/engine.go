@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
@@ -91,10 +92,10 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string) ([]*
 // describeHistory implements [districts.Above].History.
 func (e *Engine) describeHistory(
 	ctx context.Context, d *presenter.District, changes []register.Change, runs []*source.Summary,
-) (view.RegisterHistory, error) {
+) (adminview.RegisterHistory, error) {
 	ctx, call, err := Begin(ctx, e.Operator().In(d.Lang), Present)
 	if err != nil {
-		return view.RegisterHistory{}, err
+		return adminview.RegisterHistory{}, err
 	}
 	return call.History(ctx, d, changes, runs)
 }

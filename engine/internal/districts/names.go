@@ -18,9 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // namesTTL is how long names and titles are cached. A change or an erasure by another engine shows after that time.
@@ -159,7 +159,7 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 // forgetAlerts deletes the unsent security alerts to an officer, and reports whether there were any.
 func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer string) (found bool, err error) {
 	for _, log := range logs {
-		alerts, err := kv.All[struct{ To view.Recipient }](ctx, svc.Store, kv.Alert, log)
+		alerts, err := kv.All[struct{ To outbound.Recipient }](ctx, svc.Store, kv.Alert, log)
 		if err != nil {
 			return false, err
 		}

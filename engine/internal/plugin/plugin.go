@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
@@ -41,7 +42,7 @@ type Hooks struct {
 	Told func(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error)
 	// Alerts returns what can expire or has stalled in the plugin, in all districts. now is the engine's time. A server
 	// calls it every few seconds, so it should take one read of the store. With an error it returns what it could read.
-	Alerts func(ctx context.Context, now time.Time) ([]view.Alert, error)
+	Alerts func(ctx context.Context, now time.Time) ([]adminview.Alert, error)
 	// Resends returns how many messages the plugin will send to the applicants of a district's own log once that
 	// district is approved. Administrators see the sum, so it must not count confidential cases.
 	Resends func(ctx context.Context, district string) (int, error)
@@ -164,7 +165,7 @@ func (l List) Told(ctx context.Context, c *presenter.Case) (*view.ApplicantNotif
 
 // Alerts calls [Hooks].Alerts, and returns the alerts of all plugins. It continues after an error, and returns the
 // first.
-func (l List) Alerts(ctx context.Context, now time.Time) (all []view.Alert, err error) {
+func (l List) Alerts(ctx context.Context, now time.Time) (all []adminview.Alert, err error) {
 	for _, hooks := range l {
 		if hooks.Alerts != nil {
 			found, failure := hooks.Alerts(ctx, now)

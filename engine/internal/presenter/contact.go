@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 var (
@@ -22,8 +22,8 @@ var (
 
 // ParseContact returns the first e-mail address and the first telephone number in the text that a clerk has typed. An
 // e-mail address must be a whole word, because a part of a word would be somebody else's address.
-func ParseContact(typed string) view.Recipient {
-	var to view.Recipient
+func ParseContact(typed string) outbound.Recipient {
+	var to outbound.Recipient
 	words := strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;:/<>", r) })
 	for _, word := range words {
 		if !strings.Contains(word, "@") {

@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
 func FuzzParseContact(f *testing.F) {
-	for typed, want := range map[string]view.Recipient{
+	for typed, want := range map[string]outbound.Recipient{
 		"0912 345 678, lan@home.example.":  {Email: "lan@home.example", Phone: "0912345678"},
 		"ĐT: (+84) 912-345-678":            {Phone: "+84912345678"},
 		"0912345678 / 0987654321":          {Phone: "0912345678"},

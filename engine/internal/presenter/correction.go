@@ -123,17 +123,17 @@ func (c *Case) correctionAction(entry *casefile.Entry) string {
 	isDeclined := entry.Kind == casefile.CorrectionDeclined
 	switch {
 	case entry.Kind == casefile.CorrectionRequested:
-		return c.say("Request to ") + view.Uncapitalise(what)
+		return c.say("Request to ") + i18n.Uncapitalise(what)
 	// A request that a relative caused has no officer behind it, so its answer names no requester.
 	case isFromRelative && answersRequest && isDeclined:
-		return c.say("Declined: ") + view.Uncapitalise(what)
+		return c.say("Declined: ") + i18n.Uncapitalise(what)
 	case isFromRelative && answersRequest:
-		return c.say("Confirmed: ") + view.Uncapitalise(what)
+		return c.say("Confirmed: ") + i18n.Uncapitalise(what)
 	// A withdrawal is recorded as a request that its own author declines.
 	case isDeclined && entry.Actor == requester.ID:
-		return c.say("Request withdrawn: ") + view.Uncapitalise(what)
+		return c.say("Request withdrawn: ") + i18n.Uncapitalise(what)
 	case isDeclined:
-		return c.say("Declined the request of ") + requester.Name + ": " + view.Uncapitalise(what)
+		return c.say("Declined the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
 	// A correction from the parent has the parent as its actor, which says where it came from. One from a child must
 	// say which child.
 	case isFromRelative && entry.Actor != casefile.Parent:
@@ -141,7 +141,7 @@ func (c *Case) correctionAction(entry *casefile.Entry) string {
 	case correction.Alone:
 		return what + c.say(", alone, with no head above to confirm")
 	case answersRequest:
-		return c.say("Confirmed the request of ") + requester.Name + ": " + view.Uncapitalise(what)
+		return c.say("Confirmed the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
 	}
 	return what
 }

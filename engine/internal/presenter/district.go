@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -234,7 +235,7 @@ func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
 	// A usual role has a title even if no procedure in force declares it.
 	titles := map[string]string{}
 	for _, name := range names {
-		if title := view.Keyword(name); title.EN != name {
+		if title := procedure.Keyword(name); title.EN != name {
 			titles[name] = title.In(d.Lang)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Fee returns the amount that the office has charged, or else what the procedure says of its fee, or "".
@@ -14,7 +13,7 @@ func (c *Case) Fee() string {
 	if due := c.Values()[procedure.FeeDue]; due != "" {
 		return c.written(procedure.FeeDue, due)
 	}
-	return view.ShownFee(c.Machine, c.Definition).In(c.Lang)
+	return procedure.ShownFee(c.Machine, c.Definition).In(c.Lang)
 }
 
 // OutstandingFee is [Case.Fee] while the applicant may still have to pay. It is "" after a refusal, after a payment of

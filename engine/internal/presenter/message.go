@@ -5,9 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Message tells the applicant in a few sentences how their case stands, and what they have to do. It is the headline
@@ -202,7 +203,7 @@ func (c *Case) waitMessage() string {
 	waiting := c.FirstWaiting()
 	lacksDocuments := len(waiting.File.Lacks) > 0
 
-	message := c.say("The case is waiting for you: %s.", view.Uncapitalise(waiting.AskTitle()))
+	message := c.say("The case is waiting for you: %s.", i18n.Uncapitalise(waiting.AskTitle()))
 	if lacksDocuments {
 		message = c.say("We need more from you before we can continue.")
 	}
@@ -267,7 +268,7 @@ func (c *Case) promiseMessage(progress *Progress) string {
 
 // DueInWords writes a due date for the applicant.
 func (c *Case) DueInWords(due time.Time) string {
-	return view.LongDue(c.Calendar(), due, c.Now).In(c.Lang)
+	return timetext.LongDue(c.Calendar(), due, c.Now).In(c.Lang)
 }
 
 // hasApologised reports whether the office has issued an apology for a delay, and it still stands.

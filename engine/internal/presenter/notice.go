@@ -60,7 +60,7 @@ func (c *Case) openingNotice() *string {
 		return new(c.say("This case replaces a voided one, so its time limits count from %s", from))
 	}
 
-	notice := orNull(view.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
+	notice := orNull(procedure.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
 	adoptedAtReceipt := c.Register.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {

@@ -9,11 +9,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -23,23 +26,23 @@ import (
 // changes name; see [Elsewhere].
 func (d *District) RegisterHistory(
 	changes []register.Change, runs []*source.Summary, published, elsewhere map[string]string,
-) (view.RegisterHistory, error) {
-	doc := view.RegisterHistory{
+) (adminview.RegisterHistory, error) {
+	doc := adminview.RegisterHistory{
 		District: d.Register.District,
 		Title:    d.Title(),
-		Changes:  []view.RegisterChange{},
+		Changes:  []adminview.RegisterChange{},
 		Zone:     d.Calendar().Zone(),
 	}
 
 	describer, err := d.newChangeDescriber(changes, runs, published, elsewhere)
 	if err != nil {
-		return view.RegisterHistory{}, err
+		return adminview.RegisterHistory{}, err
 	}
 
 	versions := map[string]string{} // the calendar and the framework in force, by kind
 	for i := range changes {
 		change := &changes[i]
-		row := view.RegisterChange{
+		row := adminview.RegisterChange{
 			Position: change.Position,
 			At:       change.At,
 			By:       change.By,
@@ -60,7 +63,7 @@ func (d *District) RegisterHistory(
 
 		row.Message, err = describer.describe(change)
 		if err != nil {
-			return view.RegisterHistory{}, err
+			return adminview.RegisterHistory{}, err
 		}
 		row.Lines = describer.lines(change, row.Message)
 		doc.Changes = append(doc.Changes, row)
@@ -335,7 +338,7 @@ func (r *changeDescriber) omission(_ string, _, omission *register.Omission) str
 	return file + r.Say(" did not overwrite other changes to ") + i18n.Join(omission.Conflicts, ", ").In(r.Lang)
 }
 
-// lines returns the [view.RegisterChange.Lines] of the change that was described last.
+// lines returns the [adminview.RegisterChange.Lines] of the change that was described last.
 func (r *changeDescriber) lines(ch *register.Change, message string) (lines []string) {
 	switch {
 	case ch.Kind == register.CalendarKind && ch.Before != "":
@@ -405,11 +408,11 @@ func (r *changeDescriber) titleList(names *[]string, titles map[string]string) s
 
 // role describes the key of a binding: "role" or "procedure/role".
 func (r *changeDescriber) role(key string) string {
-	procedure, role, ok := strings.Cut(key, "/")
+	name, role, ok := strings.Cut(key, "/")
 	if !ok {
-		return r.Say("role ") + cmp.Or(r.roles[key], view.Keyword(key).In(r.Lang))
+		return r.Say("role ") + cmp.Or(r.roles[key], procedure.Keyword(key).In(r.Lang))
 	}
-	return r.Say("role ") + titleOf(r.roles, role) + r.Say(" of ") + titleOf(r.procedures, procedure)
+	return r.Say("role ") + titleOf(r.roles, role) + r.Say(" of ") + titleOf(r.procedures, name)
 }
 
 func (r *changeDescriber) version(n *int) string {
@@ -442,7 +445,9 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
-	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + view.FormatSessions(l.Hours) }
+	when := func(l *organisation.Leave) string {
+		return r.dateRange(l.From, l.To) + timetext.FormatSessions(l.Hours)
+	}
 	substitute := func(l *organisation.Leave) string {
 		return textIf(l.Substitute != "", ", "+r.officer(l.Substitute)+r.Say(" substitutes"))
 	}

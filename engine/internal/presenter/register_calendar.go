@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // calendar describes changes of edition, hours and closures. old is nil for the district's first calendar. For a later
@@ -103,7 +103,7 @@ func (r *changeDescriber) closures(what string, list []calendar.Closure) []strin
 			days++
 		}
 
-		when := r.dateRange(first.Date, list[days-1].Date) + view.FormatSessions(first.Hours)
+		when := r.dateRange(first.Date, list[days-1].Date) + timetext.FormatSessions(first.Hours)
 		why := textIf(!first.Title.IsZero(), " ("+first.Title.In(r.Lang)+")")
 		parts = append(parts, what+when+why)
 		list = list[days:]
@@ -114,7 +114,7 @@ func (r *changeDescriber) closures(what string, list []calendar.Closure) []strin
 func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
 	return joinMapped(sessions, "; ", func(s calendar.Sessions) string {
 		season := s.Season.String()
-		return r.weekdays(s.Days) + view.FormatSessions(s.Hours) + textIf(season != "", " ("+season+")")
+		return r.weekdays(s.Days) + timetext.FormatSessions(s.Hours) + textIf(season != "", " ("+season+")")
 	})
 }
 

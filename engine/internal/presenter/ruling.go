@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -15,7 +16,7 @@ import (
 func (c *Case) rulingAction(entry *casefile.Entry) string {
 	ruling := entry.Ruling
 	if ruling.Revokes != 0 {
-		return c.say("Ruling revoked") + " (" + view.Citations([]int64{ruling.Revokes}).In(c.Lang) + ")"
+		return c.say("Ruling revoked") + " (" + finding.Citations([]int64{ruling.Revokes}).In(c.Lang) + ")"
 	}
 
 	zone := c.Calendar().Zone()

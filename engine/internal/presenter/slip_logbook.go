@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
@@ -33,7 +34,7 @@ func (c *Case) LogbookRow() view.SlipCase {
 
 	// No date is promised if, for example, the procedure has no case timer or states its limit only in words.
 	if due, _ := PromisedDue(c.File.Timers); !due.IsZero() {
-		note := view.ProvisionalNote(view.IsProvisional(cal, due)).In(c.Lang)
+		note := timetext.ProvisionalNote(timetext.IsProvisional(cal, due)).In(c.Lang)
 		row.Due = cal.Zone().FormatDate(cal.DueDate(due)) + note
 	}
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -36,7 +37,7 @@ func (b *timelineBuilder) addTrail() {
 			Lane:  lane,
 			From:  start,
 			To:    end,
-			Title: view.Capitalise(view.Keyword(string(earlier.Outcome)).In(b.c.Lang)),
+			Title: i18n.Capitalise(procedure.Keyword(string(earlier.Outcome)).In(b.c.Lang)),
 		})
 	}
 }
@@ -51,7 +52,7 @@ func (b *timelineBuilder) heading() string {
 	if !hasLostTime {
 		return b.trailHeading()
 	}
-	return b.c.say("%s. Since then, %s", b.trailHeading(), view.Uncapitalise(b.c.timelineHeading()))
+	return b.c.say("%s. Since then, %s", b.trailHeading(), i18n.Uncapitalise(b.c.timelineHeading()))
 }
 
 // trailHeading counts the earlier cases, and their working time.

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
@@ -25,7 +26,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // licence gives five working days, or ten for a large matter.
@@ -432,7 +432,7 @@ var acts = []attack{
 		districts, err := s.store.Districts(o.Context(), "ward")
 		must(o, err)
 		must(o, s.store.SetCursor(o.Context(), "ward", "correct", done, districts[0].Register))
-		s.isCaught(nil, view.CheckRules, "its journal does not record that")
+		s.isCaught(nil, auditview.CheckRules, "its journal does not record that")
 	}},
 	{"a district begins with days of its own closed", func(s *scene) {
 		s.seals = archive{}

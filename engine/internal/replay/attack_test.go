@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
@@ -124,26 +125,26 @@ func (s *scene) rewrite(steps []step) {
 }
 
 // passes audits the district against its seals, and returns the text of the verdict.
-func (s *scene) passes(want ...string) view.Audit {
+func (s *scene) passes(want ...string) auditview.Audit {
 	s.Helper()
 	return expect(s, auditOf(s, s.store, s.seals), "", want...)
 }
 
 // isCaught fails unless a check catches the district, with or without seals.
-func (s *scene) isCaught(seals seal.Archive, by view.Check, want ...string) {
+func (s *scene) isCaught(seals seal.Archive, by auditview.Check, want ...string) {
 	s.Helper()
 	expect(s, s.auditEveryWay(seals), by, want...)
 }
 
 // onlySealsCatch is isCaught for a rewrite that is good enough to pass without seals.
-func (s *scene) onlySealsCatch(by view.Check, want ...string) {
+func (s *scene) onlySealsCatch(by auditview.Check, want ...string) {
 	s.Helper()
 	s.isCaught(nil, "", "Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
 	s.isCaught(s.seals, by, want...)
 }
 
 // auditCopy writes an audit copy of the database, and audits it against the seals.
-func (s *scene) auditCopy() (v view.Audit) {
+func (s *scene) auditCopy() (v auditview.Audit) {
 	s.Helper()
 	path := filepath.Join(s.TempDir(), "audit.db")
 	must(s, sqlite.WriteAtomically(s.Context(), sqlite.Config{Path: path}, true, func(to *sqlite.Store) error {
@@ -157,14 +158,14 @@ func (s *scene) auditCopy() (v view.Audit) {
 }
 
 // onBoth is expect for the audits of the database and of an audit copy, against the seals. It returns both.
-func (s *scene) onBoth(failedAt view.Check, want ...string) []view.Audit {
+func (s *scene) onBoth(failedAt auditview.Check, want ...string) []auditview.Audit {
 	s.Helper()
-	return []view.Audit{expect(s, s.auditEveryWay(s.seals), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
+	return []auditview.Audit{expect(s, s.auditEveryWay(s.seals), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
 }
 
 // auditEveryWay audits the database with one worker. It fails unless eight workers, each with one case at a time, give the
 // same verdict, and unless what was caught is also caught while the database is in use.
-func (s *scene) auditEveryWay(seals seal.Archive) (v view.Audit) {
+func (s *scene) auditEveryWay(seals seal.Archive) (v auditview.Audit) {
 	s.Helper()
 	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, seals) })
 	replay.WithWorkers(8, 1, func() {
@@ -199,7 +200,7 @@ func (b *busyStore) Cursors(ctx context.Context, districts ...string) (map[strin
 }
 
 // expect fails unless an audit failed at a check, or passed for "", and its text has each of want.
-func expect(t testing.TB, v view.Audit, failedAt view.Check, want ...string) view.Audit {
+func expect(t testing.TB, v auditview.Audit, failedAt auditview.Check, want ...string) auditview.Audit {
 	t.Helper()
 	text := render.Text(v, i18n.EN)
 	if v.OK != (failedAt == "") || !v.OK && v.FirstDiscrepancy.Check != failedAt {
@@ -248,28 +249,28 @@ var attacks = []attack{
 		steps[slices.IndexFunc(steps, func(s step) bool { return s.name == "sign late" })].at = monday.Add(day + 2*time.Hour)
 		s.rewrite(append(steps, open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an")))
 		s.play(witness(thursday.Add(3 * time.Hour)))
-		s.onlySealsCatch(view.CheckSealLog, "the log was changed somewhere from position 7 to 11, by the seal received at 05/03/2026 10:00",
+		s.onlySealsCatch(auditview.CheckSealLog, "the log was changed somewhere from position 7 to 11, by the seal received at 05/03/2026 10:00",
 			"this happened between 05/03/2026 10:00 and 05/03/2026 13:00")
 	}},
 	{"a journal is cut short", func(s *scene) {
 		cut := without(week(), "sign late", "fire timers")
 		s.rewrite(cut)
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
-		s.isCaught(s.seals, view.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
+		s.isCaught(s.seals, auditview.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
 		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "according to 3 seals, except for 5 sealed entries lost in a restore")
 
 		s.seals["ward"] = s.seals["ward"][:3]
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(30*time.Minute), "fake"))) // and is then said to have survived
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		s.onlySealsCatch(view.CheckSealLog, "said to have survived a restore")
+		s.onlySealsCatch(auditview.CheckSealLog, "said to have survived a restore")
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(-30*time.Minute), "fake"))) // nothing can disprove this one
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
 		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "so a rewrite there cannot be ruled out")
 
 		s.rewrite(cut)
-		s.onlySealsCatch(view.CheckSealLog, "the log had 11 entries, and now has 6")
+		s.onlySealsCatch(auditview.CheckSealLog, "the log had 11 entries, and now has 6")
 		s.play(recordRestore(thursday.Add(-time.Hour), "chi")) // a restore before the seal does not explain it
-		s.isCaught(s.seals, view.CheckSealLog)
+		s.isCaught(s.seals, auditview.CheckSealLog)
 	}},
 	{"a case is dropped", func(s *scene) {
 		s.play(erase(thursday.Add(time.Hour), "idle", "an"))
@@ -277,7 +278,7 @@ var attacks = []attack{
 		expect(s, s.auditCopy(), "", "Unchanged since", "left out of this copy")
 
 		s.rewrite(without(week(), "idle"))
-		s.onlySealsCatch(view.CheckSealLog, "the log was changed somewhere from position 1 to 5, by the seal received at 02/03/2026 12:00")
+		s.onlySealsCatch(auditview.CheckSealLog, "the log was changed somewhere from position 1 to 5, by the seal received at 02/03/2026 12:00")
 	}},
 	{"a move is back-dated", func(s *scene) {
 		s.play(open(thursday.Add(-time.Second), "slow clock"), step{"on paper", thursday.Add(time.Hour), func(w *ward) error {
@@ -294,14 +295,14 @@ var attacks = []attack{
 		virtual.play(command(thursday, "slow clock", "an", auth.SignedIn, engine.Command{Event: "pass", At: thursday.Add(10 * time.Minute)}))
 		must(s, virtual.store.Advance(s.Context(), thursday.Add(day)))
 		s.db.exec(s, "delete from @clock")
-		s.isCaught(s.seals, view.CheckSealTime, "case ward-260305-0001, entry 2: it is dated 05/03/2026 10:10, but was entered later",
+		s.isCaught(s.seals, auditview.CheckSealTime, "case ward-260305-0001, entry 2: it is dated 05/03/2026 10:10, but was entered later",
 			"this happened after 05/03/2026 14:00")
-		s.isCaught(nil, view.CheckOrder, "was entered after an entry of 05/03/2026 11:00")
+		s.isCaught(nil, auditview.CheckOrder, "was entered after an entry of 05/03/2026 11:00")
 	}},
 	{"the clock is left virtual", func(s *scene) {
 		s.db.exec(s, "insert into @clock (one) values (1)")
 		defer s.db.exec(s, "delete from @clock")
-		expect(s, auditOf(s, s.db.open(s), nil), view.CheckClock, "began on the real clock")
+		expect(s, auditOf(s, s.db.open(s), nil), auditview.CheckClock, "began on the real clock")
 	}},
 	{"two officers' names are swapped", func(s *scene) {
 		married := strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)
@@ -313,9 +314,9 @@ var attacks = []attack{
 
 		s.db.exec(s, "update @item set name = 'was ' || name where name in ('an', 'binh')")
 		s.db.exec(s, "update @item set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")
-		s.isCaught(nil, view.CheckNames, "the name that is stored for «an» is not the one that the register has recorded")
+		s.isCaught(nil, auditview.CheckNames, "the name that is stored for «an» is not the one that the register has recorded")
 		s.db.exec(s, "delete from @item where name in ('an', 'binh')")
-		s.isCaught(nil, view.CheckNames, "the name of «an» is missing")
+		s.isCaught(nil, auditview.CheckNames, "the name of «an» is missing")
 		for _, officer := range []string{"an", "binh"} {
 			_ = admin.For(s.engine.Operator().InDistrict("merged")).ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure
 		}
@@ -326,7 +327,7 @@ var attacks = []attack{
 		steps := week()
 		steps[0] = load(steps[0].at, "an", strings.NewReplacer("Nguyễn An", "Trần Bình", "Trần Bình", "Nguyễn An").Replace(wardFile))
 		s.rewrite(steps)
-		s.onlySealsCatch(view.CheckSealRegister, "the register was changed")
+		s.onlySealsCatch(auditview.CheckSealRegister, "the register was changed")
 	}},
 	{"the overdue list is emptied", func(s *scene) {
 		s.wantOverdue(1)
@@ -345,7 +346,7 @@ var attacks = []attack{
 			if strings.Contains(cheat.change, "late_at") {
 				s.wantOverdue(0)
 			}
-			s.onBoth(view.CheckSummary, cheat.why)
+			s.onBoth(auditview.CheckSummary, cheat.why)
 		}
 	}},
 	{"the operator acts as an officer", func(s *scene) {

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/internal/register"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // This file checks the classes that an entry has taken from elsewhere. Those of the case's own district need no check
@@ -47,7 +47,7 @@ func (ca *caseAudit) auditRequestClasses(entry *casefile.Entry) error {
 
 	request, err := ca.readRequest(entry.Opening)
 	// Damage in the journal of another district is left to the audit of that district.
-	_, isDamaged := errors.AsType[*view.Discrepancy](err)
+	_, isDamaged := errors.AsType[*auditview.Discrepancy](err)
 	if isDamaged && entry.Opening.Parent.District != ca.row.District {
 		return nil
 	}

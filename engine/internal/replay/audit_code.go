@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // procedureCopy is the adoption of a procedure with a national code that the district had run under another name.
@@ -76,7 +76,7 @@ func (ca *caseAudit) copyActs() []act {
 	for _, copied := range ca.limitChanges.copies[ca.c.Procedure] {
 		if copied.record.At.Before(opening.At) && ca.hasOtherLimits(copied.original, copied.machine) {
 			undo := underVersion(copied.original, ca.machines[opening.Pins()])
-			acts = append(acts, recordAct(view.CheckAdoption, copied.record, copied.text, undo))
+			acts = append(acts, recordAct(auditview.CheckAdoption, copied.record, copied.text, undo))
 		}
 	}
 	return acts

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // limitChanges holds the records of a district's register that may give cases more time. It is not changed once it is
@@ -105,7 +105,7 @@ func (a *audit) reportBackdatedHours() {
 		if first >= 0 && change.dates[first] <= lastBegun {
 			from := a.zone.FormatDate(change.dates[first])
 			what := i18n.T("changed the office hours of days that had begun, from %s", from)
-			a.reportRecord(view.CheckClosure, change.record, &tally{}, what)
+			a.reportRecord(auditview.CheckClosure, change.record, &tally{}, what)
 		}
 	}
 }

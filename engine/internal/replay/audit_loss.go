@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
 // noteLosses adds what each restore of the district has lost of its sealed history to the verdict.
@@ -28,10 +28,10 @@ func (a *audit) noteLosses() {
 
 		// Epochs with the same id are merged into one loss, whose code then covers all their records. The engine draws
 		// a new id for each epoch of each district, so the epochs that it has written are not merged.
-		i := slices.IndexFunc(a.verdict.Losses, func(loss view.Loss) bool { return loss.Epoch == epoch.ID })
+		i := slices.IndexFunc(a.verdict.Losses, func(loss auditview.Loss) bool { return loss.Epoch == epoch.ID })
 		if i < 0 {
 			i = len(a.verdict.Losses)
-			a.verdict.Losses = append(a.verdict.Losses, view.Loss{Epoch: epoch.ID, At: epoch.At, Zone: a.zone})
+			a.verdict.Losses = append(a.verdict.Losses, auditview.Loss{Epoch: epoch.ID, At: epoch.At, Zone: a.zone})
 		}
 		loss := &a.verdict.Losses[i]
 

@@ -3,14 +3,14 @@ package replay
 import (
 	"errors"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // goOnAfter keeps the first discrepancy for the verdict, so that the other cases can still be reported. It returns err
 // if the audit must stop, and otherwise nil.
 func (a *audit) goOnAfter(err error) error {
-	discrepancy, isDiscrepancy := errors.AsType[*view.Discrepancy](err)
+	discrepancy, isDiscrepancy := errors.AsType[*auditview.Discrepancy](err)
 	isFurtherDamage := a.verdict.FirstDiscrepancy != nil && errors.Is(err, store.ErrCorrupt)
 	if !isDiscrepancy && !isFurtherDamage {
 		return err
@@ -28,7 +28,7 @@ func (a *audit) goOnAfter(err error) error {
 }
 
 // noteFirstDiscrepancy makes a discrepancy the verdict.
-func (a *audit) noteFirstDiscrepancy(discrepancy *view.Discrepancy) {
+func (a *audit) noteFirstDiscrepancy(discrepancy *auditview.Discrepancy) {
 	// Damage can name a case whose procedure is not known: in its row or opening, in the log, or from a relative.
 	// That case may be confidential, so only one that is known not to be is named to every caller.
 	mayNameConfidential := discrepancy.Case != "" && discrepancy.Case != a.failedPublicCase

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // auditPrivate checks each private value against the commitment of the same name in the journal. A commitment is a
@@ -363,19 +363,19 @@ func (a *audit) reportMissing() {
 	if values := &a.untraced; values.count > 0 {
 		message := i18n.T("missing personal values from cases that cannot be read here; ask the sending office whether it had erased them: %d%s",
 			values.count, values.list(maxActCases))
-		a.reportTally(view.CheckErasure, values, message)
+		a.reportTally(auditview.CheckErasure, values, message)
 	}
 
 	if documents := &a.withoutFiles; documents.count > 0 {
 		message := i18n.T("documents whose file is gone, although no entry records an erasure: %d%s",
 			documents.count, documents.list(maxCases))
-		a.reportTally(view.CheckAttachments, documents, message)
+		a.reportTally(auditview.CheckAttachments, documents, message)
 	}
 
 	if cases := &a.reworded; cases.count > 0 {
 		message := i18n.T("cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s",
 			cases.count, cases.list(maxCases))
-		a.reportTally(view.CheckTexts, cases, message)
+		a.reportTally(auditview.CheckTexts, cases, message)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/journal"
@@ -13,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // This file checks what a journal says of other cases, its predecessor and its children, against their own journals.
@@ -70,7 +70,7 @@ func (ca *caseAudit) auditPredecessorElsewhere(entry *casefile.Entry) error {
 
 	var past casefile.PredecessorBuilder
 	err := ca.feedPredecessor(&past, previous.District, previous.Case, recorded.Seq)
-	if _, isDamaged := errors.AsType[*view.Discrepancy](err); isDamaged { // its own audit reports that
+	if _, isDamaged := errors.AsType[*auditview.Discrepancy](err); isDamaged { // its own audit reports that
 		return nil
 	}
 	if err != nil {

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/journal"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // checkRuling checks the ruling of the next entry against the spans that the case had then, as the engine did. It
@@ -62,7 +62,7 @@ func (ca *caseAudit) rulingActs() []act {
 			what = i18n.T("%v; its reason was erased", what)
 		}
 
-		ruled := evidenceAct(view.CheckRuling, entry, entry.Actor, what)
+		ruled := evidenceAct(auditview.CheckRuling, entry, entry.Actor, what)
 		ruled.gain = ca.excessMovedBy(entry)
 		acts = append(acts, ruled)
 	}

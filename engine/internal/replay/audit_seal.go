@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -123,7 +124,7 @@ func (r *rootChecker) compare() {
 
 // sealedTree is the log or the register, as seals cover it.
 type sealedTree struct {
-	check view.Check
+	check auditview.Check
 	name  i18n.Text
 	size  int64
 	// read returns how much of the tree a seal covers, whether that is unchanged, and whether a
@@ -152,7 +153,7 @@ func (a *audit) sealedLog() *sealedTree {
 	read := func(held *heldSeal) (size int64, matches, isLost bool) {
 		return held.Log.N, held.logMatches, held.lostLog > 0
 	}
-	return &sealedTree{check: view.CheckSealLog, name: i18n.T("the log"), size: a.district.Log, read: read}
+	return &sealedTree{check: auditview.CheckSealLog, name: i18n.T("the log"), size: a.district.Log, read: read}
 }
 
 // sealedRegister returns the district's register as seals cover it. A seal must also name the epoch that was the latest
@@ -174,7 +175,7 @@ func (a *audit) sealedRegister() *sealedTree {
 		matches = size <= tree.Size() && tree.Root(size) == held.Register.Hash && epochAtSize[size] == held.Epoch
 		return size, matches, held.lostRegister > 0
 	}
-	return &sealedTree{check: view.CheckSealRegister, name: i18n.T("the register"), size: tree.Size(), read: read}
+	return &sealedTree{check: auditview.CheckSealRegister, name: i18n.T("the register"), size: tree.Size(), read: read}
 }
 
 // auditKeys checks that all seals of the district are signed with the key of the first.
@@ -183,7 +184,7 @@ func (a *audit) auditKeys() error {
 		if s.Key != a.seals[0].Key {
 			d := a.discrepancy("", 0, i18n.T("the seal received at %s is signed with another key than the first", a.minute(s.Received)))
 			d.Seal = &s.Received
-			return failed(view.CheckSealOrigin, d)
+			return failed(auditview.CheckSealOrigin, d)
 		}
 	}
 	return nil
@@ -253,7 +254,7 @@ func (a *audit) auditTree(tree *sealedTree) error {
 
 // sealDiscrepancy adds to d the seal that disagrees, and the two between which the change happened.
 // before is nil if no later seal shows the change.
-func (a *audit) sealDiscrepancy(d *view.Discrepancy, disagrees, after, before *heldSeal) *view.Discrepancy {
+func (a *audit) sealDiscrepancy(d *auditview.Discrepancy, disagrees, after, before *heldSeal) *auditview.Discrepancy {
 	d.Seal = &disagrees.Received
 	d.After = &after.Received
 	when := i18n.T("after %s", a.minute(after.Received))
@@ -350,10 +351,10 @@ func (a *audit) auditSealedDistricts(audited []store.District) error {
 
 		a.district.Name = name // for the discrepancy or the finding
 		if !a.isAuditCopy {
-			return failed(view.CheckSealOrigin, a.discrepancy("", 0, why))
+			return failed(auditview.CheckSealOrigin, a.discrepancy("", 0, why))
 		}
 		a.cover.Absent = append(a.cover.Absent, name)
-		a.report(view.AuditFinding{Check: view.CheckSealOrigin, Message: why})
+		a.report(auditview.AuditFinding{Check: auditview.CheckSealOrigin, Message: why})
 	}
 
 	a.district.Name = ""

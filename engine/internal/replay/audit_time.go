@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // timeline follows the dates of a log. Only commands must be in order: the entry of a timer bears
@@ -109,7 +109,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	if broken := a.brokenSealOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
 		why := i18n.T("it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(dated))
 		d := a.sealDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
-		if err := failed(view.CheckSealLog, d); err != nil {
+		if err := failed(auditview.CheckSealLog, d); err != nil {
 			return err
 		}
 	}
@@ -118,7 +118,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	// times.epoch is zero, and no date is before it.
 	if isDatedBefore(times.epoch) {
 		why := i18n.T("it is dated %s, but was entered after the restore of %s", a.minute(dated), a.minute(times.epoch))
-		if err := failed(view.CheckRestore, a.entryDiscrepancy(leaf, why)); err != nil {
+		if err := failed(auditview.CheckRestore, a.entryDiscrepancy(leaf, why)); err != nil {
 			return err
 		}
 	}
@@ -131,7 +131,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 		return nil
 	}
 	why := i18n.T("it is dated %s, but was entered after an entry of %s", a.minute(dated), a.minute(times.latest))
-	return failed(view.CheckOrder, a.entryDiscrepancy(leaf, why))
+	return failed(auditview.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
 // brokenSealOver returns the earliest of the broken seals whose entry at a position is said to have survived the
@@ -147,7 +147,9 @@ func (a *audit) brokenSealOver(position int64) *heldSeal {
 
 // backdated completes d for an entry or record that is dated before a seal was received, although that seal is lacking
 // it. covers selects the seals that have it. The first of those shows by when it had been entered.
-func (a *audit) backdated(d *view.Discrepancy, dated time.Time, lacking *heldSeal, covers func(*heldSeal) bool) error {
+func (a *audit) backdated(
+	d *auditview.Discrepancy, dated time.Time, lacking *heldSeal, covers func(*heldSeal) bool,
+) error {
 	var covering *heldSeal
 	for i := range a.seals {
 		later := &a.seals[i]
@@ -158,7 +160,7 @@ func (a *audit) backdated(d *view.Discrepancy, dated time.Time, lacking *heldSea
 	}
 
 	d.Message = i18n.T("it is dated %s, but was entered later", a.minute(dated))
-	return failed(view.CheckSealTime, a.sealDiscrepancy(d, lacking, lacking, covering))
+	return failed(auditview.CheckSealTime, a.sealDiscrepancy(d, lacking, lacking, covering))
 }
 
 // auditTimes reports the first back-dated command, or else a back-dated register record.
@@ -199,5 +201,5 @@ func (a *audit) auditKindOfClock() error {
 	if a.isVirtual {
 		why = i18n.T("the district began on the real clock, but the database has a virtual one, on which anybody can choose a date")
 	}
-	return failed(view.CheckClock, a.discrepancy("", 1, why))
+	return failed(auditview.CheckClock, a.discrepancy("", 1, why))
 }

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // givenTitle is a title that a unit got at some time.
@@ -46,7 +46,7 @@ func (a *audit) reportTitles() {
 		for _, earlier := range slices.Backward(given) {
 			if earlier.unit != unit.ID && earlier.at.Before(rec.At) && isSameTitle(earlier.title, unit.Title) {
 				what := i18n.T("gave the unit «%s» the title «%v», which the unit «%s» had", unit.ID, unit.Title, earlier.unit)
-				a.reportRecord(view.CheckTitle, rec, &tally{}, what)
+				a.reportRecord(auditview.CheckTitle, rec, &tally{}, what)
 				break
 			}
 		}

@@ -3,11 +3,11 @@ package replay
 import (
 	"runtime"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
 // Without runs f while audits leave out a check. Nothing else may audit meanwhile.
-func Without(check view.Check, f func()) {
+func Without(check auditview.Check, f func()) {
 	defer func() { omitted = "" }()
 	omitted = check
 	f()

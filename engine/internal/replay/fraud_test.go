@@ -18,17 +18,17 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // acceptingAll returns a verdict as it is once the auditor has accepted every restore.
-func acceptingAll(v view.Audit) view.Audit {
+func acceptingAll(v auditview.Audit) auditview.Audit {
 	for _, loss := range v.Losses {
 		v, _ = v.Accept(loss.Code)
 	}
@@ -71,7 +71,7 @@ var frauds = []attack{
 		s.db.exec(s, "update @cases set sweep_at = at where sweep_at is not null") // too early only costs a sweep
 		s.onBoth("")
 		s.db.exec(s, "update @cases set sweep_at = null")
-		s.onBoth(view.CheckSummary, "its timers would not fire on time")
+		s.onBoth(auditview.CheckSummary, "its timers would not fire on time")
 	}},
 	{"an entry is deleted, and a report meets the gap", func(s *scene) {
 		s.wantOnTime(1)
@@ -91,27 +91,27 @@ var frauds = []attack{
 		s.onBoth("", weekFigures)
 		s.db.exec(s, "update @tally set late = 0")
 		s.wantOnTime(1) // a ward counts from its journals
-		s.onBoth(view.CheckSummary, "the totals for overviews")
+		s.onBoth(auditview.CheckSummary, "the totals for overviews")
 	}},
 	{"a unit's excess is removed from the totals", func(s *scene) {
 		s.db.exec(s, "update @total set excess = 0, over = 0")
-		s.isCaught(s.seals, view.CheckSummary, "the totals for overviews")
+		s.isCaught(s.seals, auditview.CheckSummary, "the totals for overviews")
 	}},
 	{"a month is hidden from overviews", func(s *scene) {
 		s.db.exec(s, "delete from @revision")
-		s.isCaught(s.seals, view.CheckSummary, "the totals for overviews")
+		s.isCaught(s.seals, auditview.CheckSummary, "the totals for overviews")
 	}},
 	{"the figures of a late case are replaced by those of a punctual one", func(s *scene) {
 		late := s.summaryOf("late")
 		late.Figures = s.summaryOf("good").Figures
 		s.forge(late)
-		s.onBoth(view.CheckSummary, "the figures of the case are not those of its account")
+		s.onBoth(auditview.CheckSummary, "the figures of the case are not those of its account")
 	}},
 	{"the figures of a late case are moved to another month", func(s *scene) {
 		late := s.summaryOf("late")
 		late.CountsIn = "2026-02"
 		s.forge(late)
-		s.onBoth(view.CheckSummary, "the figures of the case are not those of its account")
+		s.onBoth(auditview.CheckSummary, "the figures of the case are not those of its account")
 	}},
 	{"the excess of an open case is kept from growing", func(s *scene) {
 		early := s.summaryOf("idle")
@@ -121,11 +121,11 @@ var frauds = []attack{
 		forged := s.summaryOf("idle")
 		forged.Figures = early.Figures
 		s.forge(forged)
-		s.onBoth(view.CheckSummary, "the figures of the case are not those of its account")
+		s.onBoth(auditview.CheckSummary, "the figures of the case are not those of its account")
 
 		forged.CountedAt = early.CountedAt
 		s.forge(forged)
-		s.onBoth(view.CheckSummary, "would not be counted again")
+		s.onBoth(auditview.CheckSummary, "would not be counted again")
 
 		s.forge(early) // a server renews it in its next round
 		s.onBoth("")
@@ -141,7 +141,7 @@ var frauds = []attack{
 			}
 		}
 		s.recount()
-		s.onBoth(view.CheckSummary, "the list of findings is empty")
+		s.onBoth(auditview.CheckSummary, "the list of findings is empty")
 	}},
 	{"a punctual case is invented for the totals", func(s *scene) {
 		s.onBoth("")
@@ -154,7 +154,7 @@ var frauds = []attack{
 			from @summary where outcome <> '' and not late`)
 		s.recount()
 		s.wantOnTime(1) // a ward counts from its journals
-		s.onBoth(view.CheckSummary, "case lists have the case, but it has no journal")
+		s.onBoth(auditview.CheckSummary, "case lists have the case, but it has no journal")
 	}},
 	{"an entry stays in the sealed log, but is hidden from its case", func(s *scene) {
 		if s.db.schema != "" {
@@ -171,14 +171,14 @@ var frauds = []attack{
 			s.db.exec(s, "drop table earlier_"+table)
 		}
 		s.db.exec(s, "update journal set case_id = cast($1 as blob) where case_id = unhex($1, '-') and seq > 3", id("idle"))
-		s.isCaught(s.seals, view.CheckRules, "the entries that the cases show are not those of the district's log")
+		s.isCaught(s.seals, auditview.CheckRules, "the entries that the cases show are not those of the district's log")
 	}},
 	{"a summary is passed off as not yet renewed", func(s *scene) {
 		s.db.exec(s, "delete from @reader where reader = 'summary'") // the summaries lag behind
 		s.onBoth("", weekFigures)
 		s.db.exec(s, "update @summary set seq = seq - 1, late = false")
 		s.recount()
-		s.onBoth(view.CheckSummary, "in case lists")
+		s.onBoth(auditview.CheckSummary, "in case lists")
 	}},
 	{"summaries are removed that the cursor has passed", func(s *scene) {
 		s.play(open(thursday, "new"), fireTimers(thursday), move(thursday, "new", "pass", "an"))
@@ -186,7 +186,7 @@ var frauds = []attack{
 		s.onBoth("")
 		s.db.exec(s, "delete from @summary where opened_at = (select max(opened_at) from @summary)")
 		s.recount()
-		s.onBoth(view.CheckSummary, "the case is missing")
+		s.onBoth(auditview.CheckSummary, "the case is missing")
 	}},
 	{"the cursor is set back, to excuse the removal of late cases", func(s *scene) {
 		s.play(open(thursday.Add(2*day), "new"))
@@ -202,13 +202,13 @@ var frauds = []attack{
 	{"a summary is passed off as newer than the audit", func(s *scene) {
 		s.db.exec(s, "update @summary set seq = seq + 1, late = false")
 		s.recount()
-		s.onBoth(view.CheckSummary, "in case lists")
+		s.onBoth(auditview.CheckSummary, "in case lists")
 	}},
 	{"a summary that lags is moved to another date of receipt", func(s *scene) {
 		s.db.exec(s, "delete from @reader where reader = 'summary'")
 		s.db.exec(s, "update @summary set opened_at = changed_at, late = false where late")
 		s.recount()
-		s.onBoth(view.CheckSummary, "another date of receipt")
+		s.onBoth(auditview.CheckSummary, "another date of receipt")
 	}},
 	{"a summary is kept from being renewed", func(s *scene) {
 		o := newOffice(s)
@@ -228,7 +228,7 @@ var frauds = []attack{
 		s.recount()
 		s.onBoth("") // a server renews it in its next round
 		s.db.exec(s, "update @summary set edition = edition + 1000"+ofNew)
-		s.onBoth(view.CheckSummary, "the list of findings is")
+		s.onBoth(auditview.CheckSummary, "the list of findings is")
 	}},
 	{"a database is passed off as an audit copy, to excuse a missing value", func(s *scene) {
 		if s.db.schema != "" {
@@ -237,12 +237,12 @@ var frauds = []attack{
 		s.db.exec(s, "insert into copy select 1, max(last_at), 1 from district")
 		defer s.db.exec(s, "delete from copy")
 		s.db.exec(s, "delete from private where case_id = (select min(case_id) from cases)")
-		s.isCaught(nil, view.CheckRules, "an audit copy has no personal values")
+		s.isCaught(nil, auditview.CheckRules, "an audit copy has no personal values")
 	}},
 	{"a summary is passed off as that of an older release", func(s *scene) {
 		s.db.exec(s, "update @summary set edition = 0, late = false")
 		s.recount()
-		s.onBoth(view.CheckSummary, "computed by an older release")
+		s.onBoth(auditview.CheckSummary, "computed by an older release")
 
 		s.db.exec(s, "delete from @reader where reader = 'renewal-edition'") // as after an upgrade
 		s.onBoth("", weekFigures)
@@ -261,7 +261,7 @@ var frauds = []attack{
 		if s.db.schema != "" {
 			s.db.exec(s, "update @catalogue set size = 1")
 		}
-		s.onBoth(view.CheckTexts, "is no longer stored")
+		s.onBoth(auditview.CheckTexts, "is no longer stored")
 	}},
 	{"the first backup is put back", func(s *scene) {
 		s.play(recordRestore(thursday.Add(time.Hour), "chi")) // it has lost nothing
@@ -269,7 +269,7 @@ var frauds = []attack{
 
 		s.rewrite(week()[:1])
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		verdicts := s.onBoth(view.CheckLost, "LOST: the restore of 05/03/2026 11:00 has lost sealed history of ward (journal entries: 11;")
+		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore of 05/03/2026 11:00 has lost sealed history of ward (journal entries: 11;")
 		code := verdicts[0].Losses[0].Code
 		accepted, unknown := verdicts[1].Accept(code, "other")
 		if expect(s, accepted, "", "sealed entries gone: 11"); !slices.Equal(unknown, []string{"other"}) {
@@ -279,14 +279,14 @@ var frauds = []attack{
 		s.rewrite(week()[:2]) // another restore, to which the operator gives the same id
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
 		accepted, _ = auditOf(s, s.store, s.seals).Accept(code)
-		expect(s, accepted, view.CheckLost)
+		expect(s, accepted, auditview.CheckLost)
 	}},
 	{"sealed records of the register are lost", func(s *scene) {
 		s.play(load(thursday.Add(time.Hour), "an", strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)), witness(thursday.Add(2*time.Hour)))
 		s.onBoth("")
 		s.rewrite(week())
 		s.play(recordRestore(thursday.Add(3*time.Hour), "chi"))
-		s.onBoth(view.CheckLost, "journal entries: 0; register records: ")
+		s.onBoth(auditview.CheckLost, "journal entries: 0; register records: ")
 	}},
 	{"two witnesses get different histories", func(s *scene) {
 		s.play(witness(thursday.Add(time.Hour))) // a second witness of the same history
@@ -298,15 +298,15 @@ var frauds = []attack{
 		s.play(witness(thursday.Add(2 * time.Hour)))
 		s.onBoth("", "according to 1 seal") // the second witness alone sees nothing
 		s.seals["ward"] = append(first, s.seals["ward"]...)
-		s.onBoth(view.CheckSealLog)
+		s.onBoth(auditview.CheckSealLog)
 	}},
 	{"a personal value is changed, or hidden from searches", func(s *scene) {
 		s.play(erase(thursday, "idle", "an"))
 		s.onBoth("")
 		s.db.exec(s, "delete from @private where name = $1", store.HandleName)
-		s.isCaught(nil, view.CheckRules, `the search key "@handle" is missing`)
+		s.isCaught(nil, auditview.CheckRules, `the search key "@handle" is missing`)
 		s.db.exec(s, "update @private set value = salt where name = 'name'")
-		s.isCaught(nil, view.CheckRules, `the private value "name" does not match`)
+		s.isCaught(nil, auditview.CheckRules, `the private value "name" does not match`)
 		expect(s, s.auditCopy(), "", "left out of this copy") // it takes the full database
 	}},
 	{"a file is swapped, and then deleted", func(s *scene) {
@@ -329,7 +329,7 @@ var frauds = []attack{
 			}})
 			return err
 		}})
-		withFiles := func(change func(path string) error) view.Audit {
+		withFiles := func(change func(path string) error) auditview.Audit {
 			must(s, filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 				if err != nil || d.IsDir() {
 					return err
@@ -344,7 +344,7 @@ var frauds = []attack{
 			s.Errorf("an honest ward: %+v", v)
 		}
 		overwrite := func(path string) error { return os.WriteFile(path, []byte("another"), 0o600) }
-		expect(s, withFiles(overwrite), view.CheckRules, "is not the one that was submitted")
+		expect(s, withFiles(overwrite), auditview.CheckRules, "is not the one that was submitted")
 		gone := withFiles(os.Remove)
 		text := render.Text(gone, i18n.EN)
 		isIncomplete := strings.HasPrefix(text, "INCOMPLETE: 1 document with no file here.")

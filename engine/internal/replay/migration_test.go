@@ -18,13 +18,13 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // migrationTime is when the case "a" has missed the limit of its step, but not that of the whole case.
@@ -160,7 +160,7 @@ func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
 	)
 
 	verdict := auditOf(t, w.store, nil)
-	isMigration := func(f view.AuditFinding) bool { return f.Check == view.CheckMigration }
+	isMigration := func(f auditview.AuditFinding) bool { return f.Check == auditview.CheckMigration }
 	if !slices.ContainsFunc(verdict.Findings, isMigration) || verdict.Figures[0].FirstPromises[casefile.FirstPromiseLate] != 1 {
 		t.Errorf("the audit:\n%s", render.Text(verdict, "en"))
 	}
@@ -183,7 +183,7 @@ func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
 	w.play(step{"migrate", migrationTime, migrate})
 	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("a"), audit.ProofOptions{})
 	must(t, err)
-	check := func(name string, p view.CaseProof, want bool) {
+	check := func(name string, p auditview.CaseProof, want bool) {
 		file, path := marshal(t, p), filepath.Join(t.TempDir(), "proof.json")
 		if v, err := audit.VerifyProof(file, nil); err != nil || v.OK != want || want && v.Version != 2 {
 			t.Errorf("%s: VerifyProof = %+v, %v; want OK: %t, and version 2 if so", name, v, err, want)

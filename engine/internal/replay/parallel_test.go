@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/internal/replay"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Definitions are compiled in parallel, and an unreadable one fails sooner than one whose hash is wrong. No case uses
@@ -30,7 +30,7 @@ func TestTheFirstForgedDefinitionIsReportedOnAnyNumberOfCores(t *testing.T) {
 
 	for _, cores := range []int{1, 8} {
 		replay.WithWorkers(cores, 1, func() {
-			expect(t, auditOf(t, w.store, nil), view.CheckRules, "version 2: the rules hash")
+			expect(t, auditOf(t, w.store, nil), auditview.CheckRules, "version 2: the rules hash")
 		})
 	}
 }

@@ -13,13 +13,13 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // history is a random honest history, and its witness's seals. It ends with a seal.
@@ -230,12 +230,12 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 
 // caughtBy returns the check that fails, or else the one that asks for an explanation which the honest
 // history does not owe, or "".
-func caughtBy(v view.Audit) view.Check {
+func caughtBy(v auditview.Audit) auditview.Check {
 	if v = acceptingAll(v); !v.OK {
 		return v.FirstDiscrepancy.Check
 	}
 	for _, f := range v.Findings {
-		if f.Check != view.CheckRestore && f.Check != view.CheckErasure {
+		if f.Check != auditview.CheckRestore && f.Check != auditview.CheckErasure {
 			return f.Check
 		}
 	}
@@ -248,7 +248,7 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 	testenv.NeedFull(t)
 	total, err := strconv.Atoi(cmp.Or(os.Getenv("MOTCUA_REWRITES"), "100"))
 	must(t, err)
-	caught, needed := map[view.Check]int{}, map[view.Check]bool{}
+	caught, needed := map[auditview.Check]int{}, map[auditview.Check]bool{}
 	for seed, done := uint64(0), 0; done < total; seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		h, honest := newHistory(t, r)
@@ -271,9 +271,9 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 		}
 	}
 	t.Logf("caught by each check: %v", caught)
-	for _, check := range []view.Check{
-		view.CheckClock, view.CheckOrder, view.CheckSummary, view.CheckNames, view.CheckClosure, view.CheckCommandLine, view.CheckRestore,
-		view.CheckSealLog, view.CheckSealRegister, view.CheckSealTime, view.CheckSealOrigin,
+	for _, check := range []auditview.Check{
+		auditview.CheckClock, auditview.CheckOrder, auditview.CheckSummary, auditview.CheckNames, auditview.CheckClosure, auditview.CheckCommandLine, auditview.CheckRestore,
+		auditview.CheckSealLog, auditview.CheckSealRegister, auditview.CheckSealTime, auditview.CheckSealOrigin,
 	} {
 		if !needed[check] {
 			t.Errorf("no rewrite passes without the check %q", check)

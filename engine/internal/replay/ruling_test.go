@@ -7,12 +7,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // excuse has a head excuse a period of a case.
@@ -47,7 +47,7 @@ var rulingActs = []attack{
 			"working time gained or moved: 8 h") // one day, which is less than the excess of the step
 
 		s.play(forgeRuling(thursday.Add(2*time.Hour), "late", "chi", monday, monday.Add(time.Hour)))
-		s.isCaught(nil, view.CheckRules, "the time of «Desk», on which only its head may rule")
+		s.isCaught(nil, auditview.CheckRules, "the time of «Desk», on which only its head may rule")
 	}},
 	{"a head had the right at another time than that of the ruling", func(s *scene) {
 		deskUnderChi := strings.Replace(wardFile, "    head: an\n", "    head: an\n    parent: office\n", 1)
@@ -60,6 +60,6 @@ var rulingActs = []attack{
 
 		s.play(forgeRuling(thursday.Add(4*time.Hour), "good", "chi", monday, monday.Add(time.Hour)),
 			load(thursday.Add(5*time.Hour), "an", deskUnderChi))
-		s.isCaught(nil, view.CheckRules, "the time of «Desk»")
+		s.isCaught(nil, auditview.CheckRules, "the time of «Desk»")
 	}},
 }

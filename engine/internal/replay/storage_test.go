@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // rebuildIndex builds the index summary_changed from another definition, and puts the text of the true one back.
@@ -56,7 +56,7 @@ func TestForgedStorageIsCaught(t *testing.T) {
 			if x.want == "" {
 				s.hasNoFindings()
 			} else {
-				s.isCaught(s.seals, view.CheckStorage, x.want)
+				s.isCaught(s.seals, auditview.CheckStorage, x.want)
 			}
 		})
 	}

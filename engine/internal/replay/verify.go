@@ -8,6 +8,7 @@ import (
 
 	"github.com/gowebpki/jcs"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -18,14 +19,13 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // Verified is the result of checking a proof and, if it holds, what it proves.
 type Verified struct {
-	view.ProofCheck
+	auditview.ProofCheck
 	// Proof is the file that was checked.
-	Proof view.CaseProof
+	Proof auditview.CaseProof
 	// Journal has the decoded entries of the proof.
 	Journal []casefile.Entry
 	// Register has only the calendars and units of the proof.
@@ -40,7 +40,7 @@ var errNoProof = i18n.NewError("it is not a motcua proof")
 // program could misread their entries, so it must neither accept nor reject them.
 const incompatibleFormat = "motcua-proof-1"
 
-// Verify checks the JSON of a [view.CaseProof], by the steps in docs/reference/proofs.md. If seals is not nil, the
+// Verify checks the JSON of an [auditview.CaseProof], by the steps in docs/reference/proofs.md. If seals is not nil, the
 // proof's seal must be among them, and not contradict an earlier one. A proof that fails is no error: the error means
 // that the file is not a proof in this format, or that seals cannot be read.
 func Verify(file []byte, seals seal.Archive) (Verified, error) {
@@ -70,7 +70,7 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 
 // rejectedProof returns the result for a proof that fails. It has the reason, and nothing that the proof claims.
 func rejectedProof(why error) Verified {
-	return Verified{ProofCheck: view.ProofCheck{Message: i18n.ErrorText(why)}}
+	return Verified{ProofCheck: auditview.ProofCheck{Message: i18n.ErrorText(why)}}
 }
 
 // checkFormat returns an error unless file says that it is a proof in the format of this release.
@@ -81,7 +81,7 @@ func checkFormat(file []byte) error {
 	}
 
 	switch head.Format {
-	case view.ProofFormat:
+	case auditview.ProofFormat:
 		return nil
 	case incompatibleFormat:
 		return i18n.NewError("the proof was written by an incompatible release of motcua, and was not checked; verify it with motcua %s", store.LastIncompatibleRelease)
@@ -112,11 +112,11 @@ func (v *verifier) checkWitness(kept []seal.Kept) error {
 // verifier holds the state of checking one proof. Its methods return why the proof fails.
 type verifier struct {
 	file     []byte
-	proof    view.CaseProof
+	proof    auditview.CaseProof
 	seal     seal.Seal
 	entries  []casefile.Entry
 	register *register.State
-	doc      view.ProofCheck
+	doc      auditview.ProofCheck
 }
 
 // parse accepts only a file that says exactly what was read from it, so that no other program can
@@ -141,7 +141,7 @@ func (v *verifier) parse() error {
 	if err != nil {
 		return i18n.NewError("the seal: %v", err)
 	}
-	v.doc = view.ProofCheck{
+	v.doc = auditview.ProofCheck{
 		District: v.seal.District,
 		Number:   v.proof.Number,
 		Size:     v.seal.Log.N,
@@ -221,8 +221,8 @@ func entryFailure(seq int64, why i18n.Text) error {
 }
 
 // verifiedEntry describes an entry of a proof, and the case after it.
-func verifiedEntry(entry *casefile.Entry, after *casefile.Case) view.VerifiedEntry {
-	shown := view.VerifiedEntry{
+func verifiedEntry(entry *casefile.Entry, after *casefile.Case) auditview.VerifiedEntry {
+	shown := auditview.VerifiedEntry{
 		Seq:     entry.Seq,
 		At:      entry.At,
 		Kind:    entry.Kind,

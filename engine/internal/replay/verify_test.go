@@ -22,17 +22,17 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // proved returns a district, and a proof of its late case, whose calendar has changed on the way.
-func proved(t testing.TB) (*ward, view.CaseProof) {
+func proved(t testing.TB) (*ward, auditview.CaseProof) {
 	w := newWard(t, inMemory())
 	w.play(slices.Insert(week(), 7, load(monday.Add(4*time.Hour), "an", closedOn("2026-04-01")))...)
 	w.play(open(thursday.Add(time.Hour), "unsealed"))
@@ -49,34 +49,34 @@ func marshal(t testing.TB, v any) []byte {
 }
 
 // alterations are changes of a proof, none of which may pass.
-var alterations = map[string]func(p *view.CaseProof){
-	"number":            func(p *view.CaseProof) { p.Number = "ward-260302-0001" },
-	"size of the seal":  func(p *view.CaseProof) { p.Seal = strings.Replace(p.Seal, "\nregister", "0\nregister", 1) },
-	"epoch of the seal": func(p *view.CaseProof) { p.Seal = strings.Replace(p.Seal, " -\n", " 1\n", 1) },
-	"bytes": func(p *view.CaseProof) {
+var alterations = map[string]func(p *auditview.CaseProof){
+	"number":            func(p *auditview.CaseProof) { p.Number = "ward-260302-0001" },
+	"size of the seal":  func(p *auditview.CaseProof) { p.Seal = strings.Replace(p.Seal, "\nregister", "0\nregister", 1) },
+	"epoch of the seal": func(p *auditview.CaseProof) { p.Seal = strings.Replace(p.Seal, " -\n", " 1\n", 1) },
+	"bytes": func(p *auditview.CaseProof) {
 		p.Entries[1].Bytes = bytes.Replace(p.Entries[1].Bytes, []byte("binh"), []byte("bich"), 1)
 	},
-	"position":          func(p *view.CaseProof) { p.Entries[1].Position++ },
-	"a hash of a proof": func(p *view.CaseProof) { p.Entries[0].Proof[1] = p.Entries[0].Proof[0] },
-	"a longer proof":    func(p *view.CaseProof) { p.Entries[0].Proof = append(p.Entries[0].Proof, p.Entries[0].Proof[0]) },
-	"no first entry":    func(p *view.CaseProof) { p.Entries, p.Values = p.Entries[1:], p.Values[:0] },
-	"an entry left out": func(p *view.CaseProof) { p.Entries = slices.Delete(p.Entries, 1, 2) },
-	"entries swapped":   func(p *view.CaseProof) { p.Entries[1], p.Entries[2] = p.Entries[2], p.Entries[1] },
-	"no entries":        func(p *view.CaseProof) { p.Entries, p.Values = p.Entries[:0], p.Values[:0] },
-	"definition":        func(p *view.CaseProof) { p.Definition = strings.Replace(p.Definition, "2", "5", 1) },
-	"calendar": func(p *view.CaseProof) {
+	"position":          func(p *auditview.CaseProof) { p.Entries[1].Position++ },
+	"a hash of a proof": func(p *auditview.CaseProof) { p.Entries[0].Proof[1] = p.Entries[0].Proof[0] },
+	"a longer proof":    func(p *auditview.CaseProof) { p.Entries[0].Proof = append(p.Entries[0].Proof, p.Entries[0].Proof[0]) },
+	"no first entry":    func(p *auditview.CaseProof) { p.Entries, p.Values = p.Entries[1:], p.Values[:0] },
+	"an entry left out": func(p *auditview.CaseProof) { p.Entries = slices.Delete(p.Entries, 1, 2) },
+	"entries swapped":   func(p *auditview.CaseProof) { p.Entries[1], p.Entries[2] = p.Entries[2], p.Entries[1] },
+	"no entries":        func(p *auditview.CaseProof) { p.Entries, p.Values = p.Entries[:0], p.Values[:0] },
+	"definition":        func(p *auditview.CaseProof) { p.Definition = strings.Replace(p.Definition, "2", "5", 1) },
+	"calendar": func(p *auditview.CaseProof) {
 		p.Calendars[1].Bytes = bytes.Replace(p.Calendars[1].Bytes, []byte("04-01"), []byte("03-03"), 1)
 	},
-	"legal basis": func(p *view.CaseProof) { p.Texts[0] = strings.Replace(p.Texts[0], "Luật", "Lệ", 1) },
-	"title of a unit": func(p *view.CaseProof) {
+	"legal basis": func(p *auditview.CaseProof) { p.Texts[0] = strings.Replace(p.Texts[0], "Luật", "Lệ", 1) },
+	"title of a unit": func(p *auditview.CaseProof) {
 		p.Units[0].Bytes = bytes.Replace(p.Units[0].Bytes, []byte("Desk"), []byte("Dusk"), 1)
 	},
-	"calendar left out":   func(p *view.CaseProof) { p.Calendars = p.Calendars[:1] },
-	"value":               func(p *view.CaseProof) { p.Values[0].Value += "!" },
-	"name of a value":     func(p *view.CaseProof) { p.Values[0].Name = "reason" },
-	"entry of a value":    func(p *view.CaseProof) { p.Values[0].Seq++ },
-	"no entry of a value": func(p *view.CaseProof) { p.Values[0].Seq = 0 },
-	"a longer salt":       func(p *view.CaseProof) { p.Values[0].Salt = append(p.Values[0].Salt, 0) },
+	"calendar left out":   func(p *auditview.CaseProof) { p.Calendars = p.Calendars[:1] },
+	"value":               func(p *auditview.CaseProof) { p.Values[0].Value += "!" },
+	"name of a value":     func(p *auditview.CaseProof) { p.Values[0].Name = "reason" },
+	"entry of a value":    func(p *auditview.CaseProof) { p.Values[0].Seq++ },
+	"no entry of a value": func(p *auditview.CaseProof) { p.Values[0].Seq = 0 },
+	"a longer salt":       func(p *auditview.CaseProof) { p.Values[0].Salt = append(p.Values[0].Salt, 0) },
 }
 
 // alteredFiles returns the altered forms of a proof's file, by name.
@@ -85,7 +85,7 @@ func alteredFiles(t testing.TB, file []byte) map[string][]byte {
 		"an unchecked member": bytes.Replace(file, []byte(`"number":`), []byte(`"verdict":"in time","number":`), 1),
 	}
 	for name, alter := range alterations {
-		var p view.CaseProof
+		var p auditview.CaseProof
 		must(t, json.Unmarshal(file, &p))
 		alter(&p)
 		all[name] = marshal(t, p)
@@ -136,9 +136,9 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 }
 
 // inOlderFormat returns a proof as an incompatible release might have written it, with an entry that is unreadable today.
-func inOlderFormat(t testing.TB, p view.CaseProof) []byte {
+func inOlderFormat(t testing.TB, p auditview.CaseProof) []byte {
 	p.Format = "motcua-proof-1"
-	p.Entries = []view.ProvedLeaf{{Position: 1, Bytes: []byte("an older shape")}}
+	p.Entries = []auditview.ProvedLeaf{{Position: 1, Bytes: []byte("an older shape")}}
 	return marshal(t, p)
 }
 
@@ -155,7 +155,7 @@ func TestAnOlderProofIsNotCalledForged(t *testing.T) {
 
 func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	w, _ := proved(t)
-	prove := func(name string, o audit.ProofOptions) (view.CaseProof, error) {
+	prove := func(name string, o audit.ProofOptions) (auditview.CaseProof, error) {
 		return audit.For(w.engine.Operator()).Prove(t.Context(), id(name), o)
 	}
 	doc, err := prove("good", audit.ProofOptions{Seals: w.seals})

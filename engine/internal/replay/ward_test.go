@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/audit/seal"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
@@ -259,7 +260,7 @@ func (a archive) Districts() ([]string, error) { return slices.Sorted(maps.Keys(
 func (a archive) Seals(district string) ([]seal.Kept, error) { return a[district], nil }
 
 // auditOf audits a store against seals, which may be nil.
-func auditOf(t testing.TB, s store.Store, seals seal.Archive) view.Audit {
+func auditOf(t testing.TB, s store.Store, seals seal.Archive) auditview.Audit {
 	t.Helper()
 	v, err := audit.Replay(t.Context(), s, audit.Options{Seals: seals})
 	must(t, err)

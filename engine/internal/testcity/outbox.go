@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,13 +21,13 @@ type Outbox struct {
 	Rejected      int
 
 	mu    sync.Mutex
-	all   []view.Notification
+	all   []outbound.Notification
 	taken int
 }
 
 // SendNotification keeps a notification, unless [Outbox.IsDown] is set or it rejects it; see [Outbox.RejectedTopic].
 // It also fails, but not for good, for an address that begins with "later". It is safe for concurrent use.
-func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error {
+func (o *Outbox) SendNotification(_ context.Context, n outbound.Notification) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
@@ -48,7 +49,7 @@ func (o *Outbox) SendNotification(_ context.Context, n view.Notification) error 
 }
 
 // Take returns the notifications that have arrived since the last call. The engine must not be sending meanwhile.
-func (o *Outbox) Take() []view.Notification {
+func (o *Outbox) Take() []outbound.Notification {
 	arrived := o.all[o.taken:]
 	o.taken = len(o.all)
 	return arrived

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification"
+	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -172,7 +173,7 @@ func (r *receiver) Send(_ context.Context, url, secret, _ string, body []byte) e
 	return r.record(&r.got.Posts, entryName(post.Data.Number, post.Data.Entry.Seq))
 }
 
-func (r *receiver) SendNotification(_ context.Context, n view.Notification) error {
+func (r *receiver) SendNotification(_ context.Context, n outbound.Notification) error {
 	if n.To.Email == deadAddress {
 		return &errs.RejectedError{Err: errors.New("550 no such user"), IsAddress: true}
 	}

@@ -11,15 +11,15 @@ import (
 
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
 // replay decides every entry of a fixture's store again, and compares the history with the release's
 // seals. It returns an error for a discrepancy, a district without seals, or a missing attachment.
-func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
+func (f fixture) replay(t *testing.T, s store.Store) (auditview.Audit, error) {
 	audit, err := audit.Replay(t.Context(), s, audit.Options{
 		Attachments: f.files(),
 		Seals:       f.seals,
@@ -37,7 +37,7 @@ func (f fixture) replay(t *testing.T, s store.Store) (view.Audit, error) {
 	}
 
 	for _, found := range audit.Findings {
-		if found.Check == view.CheckIndicators && strings.Contains(found.Message.EN, "«standard»") {
+		if found.Check == auditview.CheckIndicators && strings.Contains(found.Message.EN, "«standard»") {
 			return audit, fmt.Errorf("the indicators of a release count as a district's own: %s", found.Message.EN)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/adapters/folder"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/casefile"
@@ -322,7 +323,7 @@ func (in *installation) checkScheduledFile(t *testing.T) {
 	}
 	history, err := admin.For(in.operator()).DistrictHistory(t.Context())
 	must(t, err)
-	first := slices.IndexFunc(history.Changes, func(ch view.RegisterChange) bool { return !ch.At.Before(scheduledDay) })
+	first := slices.IndexFunc(history.Changes, func(ch adminview.RegisterChange) bool { return !ch.At.Before(scheduledDay) })
 	equal(t, "the author of the scheduled file", history.Changes[first].By, "yen")
 }
 

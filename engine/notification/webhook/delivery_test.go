@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -256,7 +257,7 @@ func TestAReceiverHearsOfARestoreBeforeAnythingElse(t *testing.T) {
 	r.take(t, "")
 	alerts, err := admin.Alerts(t.Context(), c.Engine)
 	Must(t, err)
-	isExplained := slices.ContainsFunc(alerts, func(a view.Alert) bool { return a.IsDue() && strings.Contains(a.Remedy.EN, "district.epoch") })
+	isExplained := slices.ContainsFunc(alerts, func(a adminview.Alert) bool { return a.IsDue() && strings.Contains(a.Remedy.EN, "district.epoch") })
 	if w := listed(c); !isExplained || w.Rejected != 0 || w.Failure == nil || !strings.Contains(w.Failure.Error, "district.epoch") {
 		t.Errorf("the webhook is %+v, and the alerts are %+v", w, alerts)
 	}

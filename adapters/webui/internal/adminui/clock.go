@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 )
 
 // clockPage asks an administrator for the date and time while the engine doubts the clock.
@@ -52,7 +52,7 @@ func ConfirmClock(req *ui.Request) error {
 }
 
 func confirmPostedTime(req *ui.Request) error {
-	stated, err := view.ParseInstant(req.R.PostForm.Get("now"), req.Cal.Zone())
+	stated, err := timetext.ParseInstant(req.R.PostForm.Get("now"), req.Cal.Zone())
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,9 @@ import (
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -27,7 +29,7 @@ type historyRow struct {
 
 func newHistoryRow(when, author string, lines []string) historyRow {
 	for i := range lines {
-		lines[i] = view.Capitalise(lines[i])
+		lines[i] = i18n.Capitalise(lines[i])
 	}
 	shown := ui.FirstN(lines, 3)
 	return historyRow{When: when, Author: author, Lines: shown, More: lines[len(shown):]}
@@ -55,7 +57,7 @@ func (a *Administration) history(n int, before int64) (history, error) {
 	}
 
 	// The changes come oldest first, so the rows are taken from the end.
-	remaining := slices.DeleteFunc(doc.Changes, func(ch view.RegisterChange) bool {
+	remaining := slices.DeleteFunc(doc.Changes, func(ch adminview.RegisterChange) bool {
 		isOnNewerPage := before > 0 && ch.Position >= before
 		return ch.Kind == "list" || isOnNewerPage
 	})
@@ -78,7 +80,7 @@ func (a *Administration) history(n int, before int64) (history, error) {
 
 // cutLastEdit cuts off the changes at the end that one person made at one time, and returns their lines.
 // changes must not be empty.
-func cutLastEdit(changes []view.RegisterChange) (earlier []view.RegisterChange, lines []string) {
+func cutLastEdit(changes []adminview.RegisterChange) (earlier []adminview.RegisterChange, lines []string) {
 	last := changes[len(changes)-1]
 	start := len(changes) - 1
 	for start > 0 && changes[start-1].At.Equal(last.At) && changes[start-1].By == last.By {

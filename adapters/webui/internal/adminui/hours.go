@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // daysOfWeek are in the order of the working week.
@@ -34,7 +33,7 @@ func (c *change) editHours() error {
 	isChanged := false
 	for _, day := range daysOfWeek {
 		current := hoursOf(yearRound, day)
-		label := view.Capitalise(i18n.Weekday(day).In(c.Lang))
+		label := i18n.Capitalise(i18n.Weekday(day).In(c.Lang))
 		hours := c.Ask(strings.ToLower(day.String()), "text", label, web.FormatHours(current)).Hours()
 
 		answered = withHours(answered, day, hours)

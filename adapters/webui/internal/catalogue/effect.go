@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // maxUnfolded is how many items of each list an effect shows at first.
@@ -102,10 +102,10 @@ func newEffectGroup(group render.EffectGroup) effectGroup {
 		titles = append(titles, district.Title)
 	}
 	for _, line := range group.Lines {
-		lines = append(lines, view.Capitalise(line))
+		lines = append(lines, i18n.Capitalise(line))
 	}
 
-	shown := effectGroup{Places: group.Places, Status: view.Capitalise(group.Status), Lines: foldList(lines)}
+	shown := effectGroup{Places: group.Places, Status: i18n.Capitalise(group.Status), Lines: foldList(lines)}
 	if all := strings.Join(titles, ", "); all != group.Places {
 		shown.AllPlaces = all
 	}
@@ -147,7 +147,7 @@ func (d *touchedDistrict) add(number, effect string) {
 	}
 
 	row := &d.Cases[d.rowOf[number]]
-	row.Effects = append(row.Effects, view.Capitalise(effect))
+	row.Effects = append(row.Effects, i18n.Capitalise(effect))
 	if d.hasLinks {
 		row.URL = ui.CaseURL(number)
 	}

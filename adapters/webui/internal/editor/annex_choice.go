@@ -71,7 +71,7 @@ func addTitle(titles map[string]string, name, written string) {
 	title, isKnown := titles[name]
 	hasRoom := isKnown || len(titles) < maxAnnexNames
 	if name != "" && title == "" && hasRoom {
-		titles[name] = view.Capitalise(wordsOfName(name, written))
+		titles[name] = i18n.Capitalise(wordsOfName(name, written))
 	}
 }
 
@@ -104,7 +104,7 @@ func wordsOfName(name, text string) string {
 func (v *worksheetView) say(msg i18n.Msg, args ...any) string { return ui.Say(v.lang, msg, args...) }
 
 // nameInWords stands in for the title of a name that no actor spells.
-func nameInWords(name string) string { return view.Capitalise(strings.ReplaceAll(name, "_", " ")) }
+func nameInWords(name string) string { return i18n.Capitalise(strings.ReplaceAll(name, "_", " ")) }
 
 // officeTitle returns the title of a row's office, or of the one that a step gets.
 func (v *worksheetView) officeTitle(at string) string {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // annexTable is the part of a worksheet that the page shows, which is usually one procedure.
@@ -116,7 +116,7 @@ func (v *worksheetView) partList(parts []worksheetPart, chosen worksheetPart) *f
 
 		value := strconv.Itoa(part.first)
 		values = append(values, value)
-		titles[value] = view.Capitalise(v.rowName(part.first)) + ": " + abridge(title, 24)
+		titles[value] = i18n.Capitalise(v.rowName(part.first)) + ": " + abridge(title, 24)
 	}
 
 	list := &forms.Input{Name: "part", Label: v.say("Procedure"), Values: []string{strconv.Itoa(chosen.first)}}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -103,7 +104,7 @@ func (b *overviewBuilder) reminder(c *view.ListedCase) string {
 	// A case has at most one reminder. Its other prompts are requests for explanations, which the row has no cell for.
 	for _, prompt := range c.Prompts {
 		if prompt.Kind == casefile.Reminded {
-			return view.Capitalise(prompt.Message)
+			return i18n.Capitalise(prompt.Message)
 		}
 	}
 	return ""

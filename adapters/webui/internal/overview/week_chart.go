@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
+	"github.com/motcua/motcua/engine/calendar/timetext"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -62,7 +64,7 @@ func newWeekChart(req *ui.Request, title, tone string, period view.Period, value
 			X:          float64(100*(firstSlot+i)) / ui.ChartWeeks,
 			Y:          100 - height,
 			Height:     height,
-			Tooltip:    view.Capitalise(value.week.Title().In(req.Lang)) + ": " + value.text,
+			Tooltip:    i18n.Capitalise(value.week.Title().In(req.Lang)) + ": " + value.text,
 			IsInPeriod: monday <= lastDay && firstDay <= sunday,
 		}
 		if value.amount > 0 {
@@ -86,5 +88,5 @@ func newWeekChart(req *ui.Request, title, tone string, period view.Period, value
 
 func mondayLabel(req *ui.Request, week view.Period) string {
 	monday, _, _ := week.Dates()
-	return view.ShortDate(monday).In(req.Lang)
+	return timetext.ShortDate(monday).In(req.Lang)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -13,7 +14,7 @@ import (
 func Say(l i18n.Lang, msg i18n.Msg, args ...any) string { return msg.In(l, args...) }
 
 // Sentence capitalises a phrase and ends it with a full stop.
-func Sentence(s string) string { return view.Capitalise(s) + "." }
+func Sentence(s string) string { return i18n.Capitalise(s) + "." }
 
 // ShortTitle drops the parenthesised part at the end of a title.
 func ShortTitle(title string) string {
@@ -60,5 +61,5 @@ func (req *Request) Hours(seconds int64) string {
 // FormatMoment returns when an entry was made.
 func (req *Request) FormatMoment(c *view.CaseDetail, seq int64) string {
 	at := c.Journal[seq-1].At
-	return c.Calendar.Local(at).Format("15:04 ") + view.ShortDate(c.Calendar.DateOf(at)).In(req.Lang)
+	return c.Calendar.Local(at).Format("15:04 ") + timetext.ShortDate(c.Calendar.DateOf(at)).In(req.Lang)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -180,20 +181,20 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 // History describes the changes of a register. runs are the procedures whose titles it may need.
 func (s *Snapshot) History(
 	ctx context.Context, district *presenter.District, changes []register.Change, runs []*source.Summary,
-) (view.RegisterHistory, error) {
+) (adminview.RegisterHistory, error) {
 	otherDistricts, otherUnits, err := presenter.Elsewhere(changes)
 	if err != nil {
-		return view.RegisterHistory{}, errmap.Unreadable(err)
+		return adminview.RegisterHistory{}, errmap.Unreadable(err)
 	}
 	titles, err := s.TitlesElsewhere(ctx, otherDistricts, otherUnits)
 	if err != nil {
-		return view.RegisterHistory{}, err
+		return adminview.RegisterHistory{}, err
 	}
 
 	// A register also names procedures that its district does not run: those that have ended, or are for its wards.
 	versions, err := s.Node.Machines.List(ctx)
 	if err != nil {
-		return view.RegisterHistory{}, errmap.Wrap(err)
+		return adminview.RegisterHistory{}, errmap.Wrap(err)
 	}
 	published := map[string]string{}
 	for i := range versions {

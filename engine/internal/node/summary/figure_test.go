@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -173,7 +174,7 @@ func TestAnAuditSaysWhichAccountsLackARequest(t *testing.T) {
 			t.Fatalf("audit.Replay says %q, want OK", verdict.Verdict.EN)
 		}
 		for _, found := range verdict.Findings {
-			if found.Check == view.CheckSummary {
+			if found.Check == auditview.CheckSummary {
 				count += found.Count
 			}
 		}
@@ -257,7 +258,9 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 	// The request's journal is there, so the verdict must not suggest that it is missing.
 	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	Must(t, err)
-	saysRecomputed := func(f view.AuditFinding) bool { return strings.Contains(f.Message.EN, "were recomputed and differ") }
+	saysRecomputed := func(f auditview.AuditFinding) bool {
+		return strings.Contains(f.Message.EN, "were recomputed and differ")
+	}
 	if !slices.ContainsFunc(verdict.Findings, saysRecomputed) {
 		t.Errorf("the verdict does not say that the account was recomputed: %+v", verdict.Findings)
 	}

@@ -1,15 +1,13 @@
-package view
+package i18n
 
 import (
 	"iter"
 	"reflect"
-
-	"github.com/motcua/motcua/engine/i18n"
 )
 
-var textType = reflect.TypeFor[i18n.Text]()
+var textType = reflect.TypeFor[Text]()
 
-// IsBilingual reports whether the JSON of a type can have an [i18n.Text], and so both languages.
+// IsBilingual reports whether the JSON of a type can have an [Text], and so both languages.
 func IsBilingual(t reflect.Type) bool { return holdsText(t, map[reflect.Type]bool{}) }
 
 // holdsText does the work of IsBilingual. It skips the types in seen, and adds those it visits.
@@ -65,7 +63,7 @@ func translate(v reflect.Value) {
 	switch kind := v.Kind(); {
 	case v.IsZero(): // nothing to translate, and a nil pointer, slice or map must stay nil
 	case v.Type() == textType:
-		v.Set(reflect.ValueOf(i18n.Verbatim(v.Interface().(i18n.Text).EN)))
+		v.Set(reflect.ValueOf(Verbatim(v.Interface().(Text).EN)))
 	case kind == reflect.Struct:
 		for f := range encodedFields(v.Type()) {
 			translate(v.FieldByIndex(f.Index))

@@ -1,11 +1,11 @@
-package view_test
+package timetext_test
 
 import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -27,7 +27,7 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 		{at(7, 17, 0), "còn 15 giờ làm việc", "15 h of work left"}, // Monday
 		{at(3, 16, 30), "hết thời gian chờ", "time is up"},
 	} {
-		if got, want := view.TimeLeft(cal, c.due, friday), (i18n.Text{VI: c.vi, EN: c.en}); got != want {
+		if got, want := timetext.TimeLeft(cal, c.due, friday), (i18n.Text{VI: c.vi, EN: c.en}); got != want {
 			t.Errorf("due %v: %v, want %v", cal.Local(c.due), got, want)
 		}
 	}
@@ -37,20 +37,20 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 		"late by 1 h 30 min": at(7, 9, 30),
 		"late by 17 h":       at(9, 9, 0),
 	} {
-		if got := view.TimeSaved(cal, result, at(4, 17, 0)); got.EN != want {
+		if got := timetext.TimeSaved(cal, result, at(4, 17, 0)); got.EN != want {
 			t.Errorf("%v, want %q", got, want)
 		}
 	}
-	if got := view.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 23 giờ" {
+	if got := timetext.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 23 giờ" {
 		t.Errorf("TimeSaved = %q, want %q", got.VI, "sớm 23 giờ")
 	}
-	if got := view.TimeSaved(cal, friday, at(3, 16, 0)); got.VI != "trễ hạn 2 giờ" {
+	if got := timetext.TimeSaved(cal, friday, at(3, 16, 0)); got.VI != "trễ hạn 2 giờ" {
 		t.Errorf("TimeSaved = %q, want %q", got.VI, "trễ hạn 2 giờ")
 	}
-	if got := view.LongDue(cal, at(16, 0, 0), at(16, 0, 0).AddDate(-1, 0, 0)); got.VI != "hết thứ ba 15/12/2026" {
+	if got := timetext.LongDue(cal, at(16, 0, 0), at(16, 0, 0).AddDate(-1, 0, 0)); got.VI != "hết thứ ba 15/12/2026" {
 		t.Errorf("a due in a year's time is %q", got.VI)
 	}
-	if got := view.LongDue(cal, at(16, 0, 0), at(1, 0, 0)); got.VI != "hết thứ ba 15/12" {
+	if got := timetext.LongDue(cal, at(16, 0, 0), at(1, 0, 0)); got.VI != "hết thứ ba 15/12" {
 		t.Errorf("LongDue = %q, want %q", got.VI, "hết thứ ba 15/12")
 	}
 }

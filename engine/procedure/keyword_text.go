@@ -1,10 +1,9 @@
-package view
+package procedure
 
 import (
 	"cmp"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
 
 // keywords holds the display names of outcomes and of the keywords of procedure files.
@@ -45,7 +44,7 @@ var keywords = map[string]i18n.Text{
 // Keyword returns the display text of a word that no procedure declares: an outcome, an issued
 // document, a built-in actor, a rank or a usual role. Any other word is returned as it is.
 func Keyword(name string) i18n.Text {
-	for _, rank := range procedure.Ranks {
+	for _, rank := range Ranks {
 		if rank.Name == name {
 			return rank.Title
 		}

@@ -1,4 +1,4 @@
-package view
+package auditview
 
 import (
 	"time"
@@ -6,6 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // ProofFormat is the Format of every CaseProof.
@@ -69,7 +70,7 @@ type ProofCheck struct {
 // ProvedCase is what a proof shows of its case. Its CaseDetail has only the title, the state, the journal, and
 // the holder with the duty and the due date of the step. Officers are known by their ids.
 type ProvedCase struct {
-	CaseDetail
+	view.CaseDetail
 	// Basis lists the legal provisions of the procedure.
 	Basis []string
 	// Limits has the latest run of each timer.
@@ -82,7 +83,7 @@ type ProvedCase struct {
 
 // ProvedLimit is a timer of a proved case.
 type ProvedLimit struct {
-	Timer
+	view.Timer
 	// Length is the time allowed in words, extensions included. It is empty if the limit is a date or has no number.
 	Length string
 	// Started is when the run started.

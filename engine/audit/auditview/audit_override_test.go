@@ -1,15 +1,15 @@
-package view_test
+package auditview_test
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view"
 )
 
 func TestAnOverrideDoesNotReachTheFieldsOfAVerdict(t *testing.T) {
-	audit := view.Audit{Seals: &view.SealCover{Count: 2}}
+	audit := auditview.Audit{Seals: &auditview.SealCover{Count: 2}}
 	want := audit.Claim()
 	catalogue, err := i18n.ParseCatalogue([]byte(`msgid ""
 msgstr "Language: en\n"

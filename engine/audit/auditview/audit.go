@@ -1,4 +1,4 @@
-package view
+package auditview
 
 import (
 	"cmp"
@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Audit is the result of an audit. Its verdict names the first discrepancy.
@@ -30,7 +32,7 @@ type Audit struct {
 	AsOf time.Time `json:"as_of"`
 	// Period selects, by their receipt, the cases whose first promises and buck-passing are counted. It is omitted for
 	// all.
-	Period Period `json:"period,omitempty"`
+	Period view.Period `json:"period,omitempty"`
 	// Figures are the figures of each district, recomputed from its journals. There are none for the audit of one case.
 	Figures []AuditFigures `json:"figures"`
 	// Passed is the total of buck-passing, with the chains that count for no district.
@@ -168,7 +170,7 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 
 // Text says what the restore has lost, in both languages.
 func (l *Loss) Text() i18n.Text {
-	at := FormatTime(l.At, l.Zone)
+	at := view.FormatTime(l.At, l.Zone)
 	districts := strings.Join(l.Districts, ", ")
 	return i18n.T("the restore of %s has lost sealed history of %s (journal entries: %d; register records: %d)",
 		at, districts, l.Entries, l.Records)
@@ -364,7 +366,7 @@ func (v Audit) unacceptedLosses() i18n.Text {
 
 // proved says since when the seals show the history to be unchanged.
 func (c *SealCover) proved() i18n.Text {
-	date := formatTime(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
+	date := timetext.Format(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
 	seals := i18n.T("%d {seal|seals}", c.Count)
 	claim := i18n.T("Unchanged since %s, according to %s", date, seals)
 	// A copy of one ward looks like a copy from which the others were deleted. Only the auditor knows what was asked

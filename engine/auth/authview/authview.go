@@ -1,9 +1,14 @@
-package view
+// Package authview defines the responses about access: API tokens, invitations and the table of rights.
+//
+// The types follow the conventions of package view. They have a package of their own so that code which shows them
+// need not link package signin and its password dictionary. Their Go API may change in any release.
+package authview
 
 import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // Tokens is a list of API tokens.
@@ -27,7 +32,7 @@ type Token struct {
 	// which was restored or moved.
 	IsSuspended bool `json:"suspended,omitempty"`
 	// Service is what the program may do, if it is a service.
-	Service *Service `json:"service,omitempty"`
+	Service *view.Service `json:"service,omitempty"`
 
 	// Zone is the local time in which the text shows times.
 	Zone calendar.Zone `json:"-"`

@@ -1,14 +1,14 @@
-package view_test
+package auditview_test
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
 func TestTheVerdictNamesEveryLossThatIsNotAccepted(t *testing.T) {
-	v := view.Audit{Losses: []view.Loss{
+	v := auditview.Audit{Losses: []auditview.Loss{
 		{Code: "1", Districts: []string{"east"}, Entries: 6},
 		{Code: "2", Districts: []string{"north"}, Entries: 1},
 		{Code: "3", Districts: []string{"west"}, Entries: 2},
