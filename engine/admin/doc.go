@@ -17,7 +17,7 @@
 // its predecessors and takes over their cases.
 //
 //   - [Client.LoadDistricts] creates or changes districts from files, and [Client.DistrictFile] returns the current
-//     file for editing. A program that keeps the staff in its own tables calls [Client.SetStaff] instead.
+//     file for editing. A program that keeps the staff in its own tables calls [engine.Engine.SetStaff] instead.
 //   - [Client.DistrictHistory] lists the recorded changes and the plans. A plan is a change that waits for its date;
 //     [Client.CancelPlan] discards a planned file.
 //   - [Client.ForgetOfficer] erases an officer's personal data.
