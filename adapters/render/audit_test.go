@@ -33,7 +33,7 @@ func TestTheAuditShowsTheDistrictsWithMostToExplainFirst(t *testing.T) {
 
 	text := AuditSummary{Audit: audit}.Text(i18n.EN)
 	for _, want := range []string{
-		"Buck-passing passer 0 0 0 0 0 2 (1 more explained) slow 0 0 0 1 0 0",
+		"Possible buck-passing passer 0 0 0 0 0 2 (1 more explained) slow 0 0 0 1 0 0",
 		"in all 0 0 0 1 0 3 (1 more explained)",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
@@ -58,7 +58,7 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 		t.Errorf("%d lines:\n%s", lines, text)
 	}
 	for _, want := range []string{
-		"Kept Confirmed Unconfirmed Late Pending Buck-passing w29 2 0 30 0 0 1",
+		"Kept Confirmed Unconfirmed Late Pending Possible buck-passing w29 2 0 30 0 0 1",
 		"w25 2 0 26 0 0 1 25 other districts 50 0 325 0 0 25 in all 60 0 465 0 0 30",
 		"all): promise: 465 cases rest on the office's word (a, …) check0: w0: it; and 1 more",
 		"check18, check19",

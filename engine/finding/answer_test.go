@@ -31,7 +31,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		}
 		i := rapid.IntRange(0, len(found)-1).Draw(r, "finding")
 		f := found[i]
-		if f.IsChain() { // it asks for no answer
+		if f.IsRoute() { // it asks for no answer
 			return
 		}
 		q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
@@ -88,7 +88,6 @@ func TestAnAnswerToPassesGoesByParty(t *testing.T) {
 	}{
 		{"other entries", "passed-on", []finding.Pass{{By: an, Last: 5}}, true, true},
 		{"a later pass", "passed-on", []finding.Pass{{By: an, Last: 7}}, true, false},
-		{"a second passer", "passed-on", []finding.Pass{{By: an, Last: 3}, {By: binh, Last: 5}}, true, false},
 		{"only another passer", "passed-on", []finding.Pass{{By: binh, Last: 3}}, false, false},
 		{"grown into a loop", "ping-pong", []finding.Pass{{By: an, Last: 3}}, true, false},
 	} {
@@ -104,18 +103,60 @@ func TestAnAnswerToPassesGoesByParty(t *testing.T) {
 	}
 }
 
-func TestAChainKeepsItsIDAndAsksNobody(t *testing.T) {
+// Release 0.6.0 had one finding for all passers, and stored one question that lists them all.
+func TestAnswerStoredByRelease06CoversEveryListedPasser(t *testing.T) {
+	w := newTask(t)
+	w.play(begun + `
+		20/03/2026 16:00 a not_ours reason
+		23/03/2026 08:00 office place unit=b
+		23/03/2026 09:00 b forward unit=c reason
+		23/03/2026 10:00 c forward unit=b reason
+		23/03/2026 11:00 b forward unit=c reason
+		23/03/2026 14:00 c forward unit=b reason`)
+	w.wantAll("passed-on 1: a", "ping-pong 2: b", "ping-pong 2: c")
+
+	question := casefile.Question{Indicator: "ping-pong", Cites: []int64{2, 3, 4, 5, 6, 7, 8}}
+	for _, f := range w.findings() {
+		passer := f.Parties[0]
+		question.Parties = append(question.Parties, casefile.Holder{Unit: passer.Unit, Officer: passer.Officer})
+	}
+	answer := w.command("b " + casefile.EventAnswer + " reason")
+	answer.Questions = []casefile.Question{question}
+	if err := w.execute(answer, at("23/03/2026 15:00")); err != nil {
+		t.Fatal(err)
+	}
+
+	found, given := w.findings(), finding.AnswerEntries(w.historyNow())
+	for i := range found {
+		if !finding.IsAnswered(found, i, given) || len(finding.AnswersTo(found, i, given)) != 1 {
+			t.Errorf("the stored answer does not cover %s", finding.ID(found, i))
+		}
+	}
+	if finding.IndexByID(found, "ping-pong:2") < 0 {
+		t.Error("the id that release 0.6.0 showed leads to no finding")
+	}
+
+	// A further pass needs a new answer, but only from its own passer.
+	w.do("23/03/2026 16:00 b forward unit=c reason")
+	found = w.findings()
+	if open := finding.ToFollowUp(found, given); len(open) != 1 || found[open[0]].Parties[0].Unit != "b" {
+		t.Errorf("findings %v of %+v await an answer, want only that of unit b", open, found)
+	}
+}
+
+func TestLongRouteKeepsItsIDWhenItBecomesALoop(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a forward unit=b reason
-		03/03/2026 10:00 b forward unit=c reason`)
+		03/03/2026 10:00 b forward unit=c reason
+		03/03/2026 11:00 c forward unit=d reason`)
 	id := finding.ID(w.findings(), 0)
+	if open := finding.ToFollowUp(w.findings(), nil); len(open) > 0 {
+		t.Errorf("the long route needs a follow-up: %v", open)
+	}
 
-	w.do("03/03/2026 11:00 c forward unit=a reason")
+	w.do("03/03/2026 14:00 d forward unit=a reason")
 	if finding.IndexByID(w.findings(), id) != 0 {
 		t.Errorf("%s no longer leads to its finding", id)
-	}
-	if open := finding.Unanswered(w.findings(), nil); len(open) > 0 {
-		t.Errorf("the findings %v await an answer", open)
 	}
 }

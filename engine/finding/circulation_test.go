@@ -80,7 +80,7 @@ const begun = `
 	02/03/2026 08:05 office place unit=a`
 
 // Each scenario lists exactly the findings that it must produce. Those without any are
-// honest, or look the same in a journal. A finding without units is a chain.
+// honest, or look the same in a journal. A finding without units is a loop or a long route.
 func TestCirculation(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{
 		"a slip of the hand, three times taken back": {begun + `
@@ -150,7 +150,7 @@ func TestCirculation(t *testing.T) {
 			05/03/2026 09:00 a forward unit=b reason
 			06/03/2026 09:00 b forward unit=a reason
 			09/03/2026 09:00 a forward unit=b reason
-			10/03/2026 09:00 b forward unit=a reason`, "ping-pong 6: a b"},
+			10/03/2026 09:00 b forward unit=a reason`, "ping-pong 3: a\nping-pong 3: b"},
 		"there and back the same way": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b forward unit=c reason
@@ -159,7 +159,7 @@ func TestCirculation(t *testing.T) {
 		"forwarded up without work, twice": {begun + `
 			03/03/2026 09:00 a forward unit=dept reason
 			17/03/2026 09:00 dept forward unit=a reason
-			18/03/2026 09:00 a forward unit=dept reason`, "ping-pong 3: a dept"},
+			18/03/2026 09:00 a forward unit=dept reason`, "ping-pong 2: a\nping-pong 1: dept"},
 		"a declared disagreement": {begun + `
 			03/03/2026 09:00 a record position
 			03/03/2026 09:10 a forward unit=dept reason
@@ -172,7 +172,7 @@ func TestCirculation(t *testing.T) {
 			04/03/2026 09:00 b forward unit=a reason`, "ping-pong 2:"},
 		"a transfer that goes on": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
-			04/03/2026 09:00 b forward unit=c reason`, "passed-on 2:"},
+			04/03/2026 09:00 b forward unit=c reason`, ""},
 		"a transfer that comes back with an answer": {begun + `
 			03/03/2026 09:00 a forward unit=b reason
 			04/03/2026 09:00 b record position
@@ -185,7 +185,7 @@ func TestCirculation(t *testing.T) {
 			02/03/2026 08:30 a forward unit=b reason
 			02/03/2026 09:00 b record position
 			02/03/2026 09:05 b forward unit=c reason
-			02/03/2026 09:30 c forward unit=d reason`, "passed-on 2:"},
+			02/03/2026 09:30 c forward unit=d reason`, ""},
 		"returned unread, and again": {begun + `
 			02/03/2026 08:20 a not_ours reason
 			02/03/2026 10:00 office place unit=a
@@ -236,7 +236,7 @@ func TestCirculation(t *testing.T) {
 			03/03/2026 10:00 b forward unit=c reason
 			03/03/2026 11:00 c record position
 			04/03/2026 09:00 c forward unit=d reason
-			04/03/2026 10:00 d forward unit=dept reason`, "passed-on 3:"},
+			04/03/2026 10:00 d forward unit=dept reason`, ""},
 		"a return that is relayed": {begun + `
 			03/03/2026 09:00 a ask reason position
 			04/03/2026 09:00 dept answer reason
@@ -308,7 +308,7 @@ func TestAbolishedOvernight(t *testing.T) {
 	w.wantAll()
 }
 
-// An endless cycle is one finding.
+// An endless cycle is one finding for each passer.
 func TestRoundAndRound(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
@@ -322,10 +322,10 @@ func TestRoundAndRound(t *testing.T) {
 			}
 		}
 	}
-	w.wantAll("ping-pong 20: a b c e")
+	w.wantAll("ping-pong 5: b", "ping-pong 5: c", "ping-pong 5: a", "ping-pong 5: e")
 }
 
-// An endless ping-pong is also reported once.
+// An endless ping-pong is also reported once for each passer.
 func TestToAndFro(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
@@ -339,7 +339,7 @@ func TestToAndFro(t *testing.T) {
 			}
 		}
 	}
-	w.wantAll("ping-pong 18: a b")
+	w.wantAll("ping-pong 9: a", "ping-pong 9: b")
 }
 
 // The third return of one unit counts, however long the path in between was.
@@ -362,7 +362,7 @@ func TestReturnsAreNotForgotten(t *testing.T) {
 	w.play(`
 		10/03/2026 09:00 a submit draft
 		10/03/2026 10:00 head send_back reason`)
-	w.wantAll("ping-pong 15: head a b")
+	w.wantAll("ping-pong 6: a", "ping-pong 6: b", "ping-pong 3: head")
 }
 
 // The officer who opens a case has seen it and may send it on at once.

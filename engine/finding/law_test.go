@@ -90,9 +90,9 @@ func checkInvariants(f *finding.Finding, entries []casefile.Entry, until time.Ti
 		return fmt.Errorf("the entry that proves it does not, at that instant")
 	case f.To.Before(f.From) || f.Lost < 0:
 		return fmt.Errorf("lost %v", f.Lost)
-	case strings.Contains(f.Condition.EN, "does not show who was wrong"): // a chain of prompt passes
-		if len(f.Parties) > 0 {
-			return fmt.Errorf("a chain names %v", f.Parties)
+	case strings.HasPrefix(f.Condition.EN, "{passes}. "): // the sentence about a loop or a long route
+		if len(f.Parties) > 0 || f.Lost > 0 {
+			return fmt.Errorf("a route names %v and has %v", f.Parties, f.Lost)
 		}
 	case len(f.Parties) == 0 || slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part == "" || p.Unit+p.Officer == "" }):
 		return fmt.Errorf("nobody has a part in it")

@@ -35,6 +35,9 @@ func NewSince(r Register, h *History, found []Finding, earlier []casefile.Entry)
 
 // continues reports whether f has the indicator and some evidence of an earlier finding, and names nobody else.
 func (f *Finding) continues(earlier Finding) bool {
+	if f.IsRoute() != earlier.IsRoute() {
+		return false
+	}
 	for _, party := range f.Parties {
 		isSame := func(p Party) bool {
 			return p.District == party.District && p.Unit == party.Unit && p.Officer == party.Officer

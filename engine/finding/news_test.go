@@ -35,7 +35,7 @@ func checkNews(r finding.Register, m *procedure.Machine, entries []casefile.Entr
 		}
 
 		for i, f := range found {
-			for _, party := range append([]finding.Party{{}}, f.Parties...) { // a chain is news too
+			for _, party := range append([]finding.Party{{}}, f.Parties...) { // a route is news too
 				key := [3]string{f.Indicator, party.Unit, party.Officer}
 				if !announced[key] && !slices.Contains(news, i) {
 					return fmt.Errorf("entry %d: %v was never announced", e.Seq, key)
@@ -74,14 +74,14 @@ func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
 	w.wantParties("overdue", "held expert/expert")
 }
 
-func TestAChainAndItsLaterPassersAreNews(t *testing.T) {
+func TestALoopAndItsLaterPassersAreNews(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a forward unit=e reason
 		03/03/2026 10:00 e forward unit=a reason
 		04/03/2026 09:00 a forward unit=e reason
 		04/03/2026 10:00 e forward unit=a reason`)
-	w.wantParties("ping-pong", "sent a/a, sent e/e")
+	w.wantParties("ping-pong", "sent a/a", "sent e/e")
 	if err := checkNews(w, w.machine, w.entries); err != nil {
 		t.Error(err)
 	}

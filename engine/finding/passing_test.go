@@ -43,14 +43,16 @@ func TestStoriesOfBuckPassing(t *testing.T) {
 		{"a forward that is declined", "2 lea forward unit=roads reason; 18 ray forward unit=land reason", "ping-pong"},
 		{"declined too late", "2 lea forward unit=roads reason; 2 ray claim; 27 ray forward unit=land reason", "ping-pong roads/ray"},
 
-		{"left to each other", "25 lea release; 25 lou claim; 50 lou release", "passed-on land/lea land/lou"},
+		{"left to each other", "25 lea release; 25 lou claim; 50 lou release", "passed-on land/lea passed-on land/lou"},
 		{"released twice", releases, ""},
 		{"released three times", releases + "; 4 lea claim; 5 lea release", "ping-pong land/lea"},
 		{"each stands aside once", "3 lea release; 30 lou claim; 31 lou release", ""},
 		{"a head's own case", "1 hal assign officer=hal; 30 hal assign officer=lou", "passed-on land/hal"},
 
 		{"advice at the last moment", "40 lea ask roads", "passed-on land/lea"},
-		{"the same advice again", "2 lea ask roads; 4 ray @agree; 5 lea ask roads", "ping-pong land/lea"},
+		{"the same advice again", "2 lea ask roads; 4 ray @agree; 5 lea ask roads", ""},
+		{"the same advice on a new plan", "2 lea ask roads; 4 ray @object reason; 5 lea request lacks=plan reason; " +
+			"20 dan supplied plan=2; 21 lea ask roads; 29 ray @agree", ""},
 		{"advice after advice", "2 lea ask roads; 4 ray @agree; 5 lea ask county:police", ""},
 		{"advice side by side", "2 lea ask roads; 3 lea ask county:police", ""},
 
@@ -77,10 +79,10 @@ func TestStoriesOfBuckPassing(t *testing.T) {
 		{"withdrawn after a long wait", "2 lea request lacks=plan reason; 60 dan withdraw" + filedAgain, ""},
 		{"withdrawn from a new holder", "39 hal assign officer=lou; 40 dan withdraw" + filedAgain, ""},
 
-		{"refused in two wards", goesSouth + "1; 12 south/lea refuse reason", "passed-on"},
+		{"refused in two wards", goesSouth + "1; 12 south/lea refuse reason", ""},
 		{"refused, and back again", goesSouth + "1; 12 south/lea refuse reason" + filedAgain, "ping-pong"},
 		{"refused once, then granted", "2 lea refuse reason" + filedAgain + granted, ""},
-		{"refused until granted", refusedTwice + filedAgain + granted, "ping-pong north:"},
+		{"refused until granted", refusedTwice + filedAgain + granted, ""},
 		{"granted on a better plan", refusedTwice + filedAgain + supplemented + granted, ""},
 		{"twice in the wrong ward", refusedTwice + grantedSouth, ""},
 		{"twice here and once there", refusedTwice + refusedSouth, "ping-pong"},
@@ -88,24 +90,48 @@ func TestStoriesOfBuckPassing(t *testing.T) {
 		{"refused twice in one ward", "40 lea refuse reason" + filedAgain + "; 72 lea refuse reason", ""},
 
 		{"transferred back", "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason", "ping-pong"},
-		{"rightly transferred back", "40 lea case.transfer district=south reason" + sentBack, "ping-pong land"},
-		{"transferred late", "40 lea case.transfer district=south reason", "passed-on north:land"},
-		{"transferred after leave", "1 lea leave; 40 lea case.transfer district=south reason", ""},
-		{"transferred long after leave", "1 lea leave; 49 lea case.transfer district=south reason", "passed-on north:land"},
+		{"rightly transferred back", "40 lea case.transfer district=south reason" + sentBack, "ping-pong"},
 		{"claimed after leave", "1 lea release; 1 lea leave; 39 lea claim; 40 dan withdraw" + filedAgain, "passed-on land"},
 		{"withdrawn after leave", "1 lea leave; 40 dan withdraw" + filedAgain, ""},
-		{"transferred promptly", "2 lea case.transfer district=south reason", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var got []string
-			for _, f := range playMatter(t, c.story).passing(i18n.EN) {
-				got = append(got, f.Indicator)
-				for _, p := range f.Parties {
-					got = append(got, strings.TrimSuffix(p.Unit+"/"+p.Officer, "/"))
-				}
-			}
-			if got := strings.Join(got, " "); got != c.want {
+			if got := summarise(playMatter(t, c.story).passing(i18n.EN)); got != c.want {
 				t.Errorf("found %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// summarise lists the indicator of each finding, followed by its party if it has one.
+func summarise(found []view.Finding) string {
+	var words []string
+	for _, f := range found {
+		words = append(words, f.Indicator)
+		for _, p := range f.Parties {
+			words = append(words, strings.TrimSuffix(p.Unit+"/"+p.Officer, "/"))
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+func TestTransferIsJudgedOnlyInItsOwnCase(t *testing.T) {
+	const transfers = " lea case.transfer district=south reason"
+	for _, c := range []struct{ name, story, want string }{
+		{"promptly", "2" + transfers, ""},
+		{"late", "40" + transfers, "passed-on land/lea"},
+		{"after leave", "1 lea leave; 40" + transfers, ""},
+		{"long after leave", "1 lea leave; 49" + transfers, "passed-on land/lea"},
+		{"after waiting for advice", "2 lea ask county:police; 40 county/pat @object reason; 41" + transfers, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m := playMatter(t, c.story)
+			if got := summarise(m.passing(i18n.EN)); got != "" {
+				t.Errorf("found %q in the successor, want nothing", got)
+			}
+
+			m.number = m.show(i18n.EN).Trail[0].Number
+			if got := summarise(m.passing(i18n.EN)); got != c.want {
+				t.Errorf("found %q in the transferred case, want %q", got, c.want)
 			}
 		})
 	}
@@ -120,7 +146,7 @@ func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
 		{i18n.VI, "30 lea forward unit=roads reason", "lea (Land) chuyển hồ sơ cho Roads, sau khi giữ hồ sơ tổng cộng 30 giờ"},
 		{i18n.EN, "30 lea ask roads; 30 lea ask county:police", "lea (Land) referred the case to Roads, County for advice"},
 		{i18n.EN, "2 lea consult; 32 county/pat @object reason; 34 lea consult", "Police returned the case to Land"},
-		{i18n.EN, "40 lea case.transfer district=south reason", "Ward north passed the case to Ward south"},
+		{i18n.EN, loopOfWards, "Land passed the case to Ward south; Ward south passed the case to Ward north. The case came"},
 	} {
 		found := playMatter(t, c.story).passing(c.lang)
 		if len(found) != 1 || !strings.HasPrefix(found[0].Message, c.want) {
@@ -142,10 +168,12 @@ func TestTheHoursCoverEveryListedPass(t *testing.T) {
 }
 
 func TestTheAuditCountsEachPassOnce(t *testing.T) {
-	const chain = "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason"
 	for story, want := range map[string]int64{
-		chain: 1,
-		chain + "; 5 lea forward unit=roads reason; 6 ray forward unit=land reason": 2,
+		loopOfWards:  0,
+		misrouted:    0,
+		longRoute:    0,
+		loopOfUnits:  0,
+		bothRepeated: 1,
 
 		"1 lea leave; 49 lea case.transfer district=south reason":    1,
 		"1 lea leave; 40 dan withdraw; 41 dan open plan=1 unit=land": 0,
@@ -158,20 +186,6 @@ func TestTheAuditCountsEachPassOnce(t *testing.T) {
 		if !verdict.OK || verdict.Passed.BuckPassing != want {
 			t.Errorf("%s: got %+v, want a consistent audit that counts %d", story, verdict, want)
 		}
-	}
-}
-
-func TestTheHighestHeadAnswersForRefusals(t *testing.T) {
-	m := playMatter(t, "2 lea refuse reason; 3 dan open plan=1 unit=land; 4 lea refuse reason; "+
-		"5 dan open plan=1 unit=land; 6 lea submit draft=2; 7 sam sign")
-	found := m.passing(i18n.EN)
-	if len(found) != 1 || found[0].IsAnswered || !slices.Equal(found[0].RespondentIDs, []string{"sam"}) {
-		t.Fatalf("found %+v, want one finding that awaits Sam's answer", found)
-	}
-
-	m.do([]string{"8", "sam", engine.AnswerFinding, "reason"})
-	if !m.passing(i18n.EN)[0].IsAnswered {
-		t.Error("Sam's answer does not settle the finding")
 	}
 }
 
@@ -208,7 +222,9 @@ units:
   desk: {title: Desk, parent: board, officers: {dan: [clerk]}}
   land: {title: Land, parent: board, head: hal, officers: {hal: [examiner], lea: [examiner], lou: [examiner]}}
   roads: {title: Roads, parent: board, head: ray, officers: {ray: [examiner, officer]}}
-roles: {clerk: [desk], examiner: [land, roads], signer: [board], survey: ["county:survey"], police: ["county:police"]}
+  parks: {title: Parks, parent: board, officers: {pam: [examiner]}}
+  water: {title: Water, parent: board, officers: {wes: [examiner]}}
+roles: {clerk: [desk], examiner: [land, roads, parks, water], signer: [board], survey: ["county:survey"], police: ["county:police"]}
 procedures: {kiosk: {}}
 `
 	countyOfMatter = `language: 1
@@ -250,14 +266,19 @@ func playMatter(t *testing.T, story string) *matter {
 		m.load(text)
 	}
 
-	for line := range strings.SplitSeq("0 dan open plan=1 unit=land; 0 lea claim; "+story, "; ") {
+	m.play("0 dan open plan=1 unit=land; 0 lea claim; " + story)
+	return m
+}
+
+// play sends commands that are separated by "; ", and follows the case if it is transferred.
+func (m *matter) play(story string) {
+	for line := range strings.SplitSeq(story, "; ") {
 		m.do(strings.Fields(line))
-		m.must(eng.RunOnce(t.Context()))
+		m.must(m.engine.RunOnce(m.Context()))
 		if successor := m.show(i18n.EN).TransferredTo; successor != nil {
 			m.number = successor.Number
 		}
 	}
-	return m
 }
 
 func (m *matter) load(text string) {

@@ -55,7 +55,7 @@ func wander(t *rapid.T, w *world, most int) {
 	}
 }
 
-// However a case wanders, it has at most one finding on buck-passing, and each of its parties has sent the case away.
+// However a case wanders, each passer has one finding with an id of its own, and has sent the case away.
 func TestOnlyPassersAreNamed(t *testing.T) {
 	passes := []string{"forward", "not_ours", "answer", "send_back", "redo", "release"}
 	named := 0
@@ -64,10 +64,15 @@ func TestOnlyPassersAreNamed(t *testing.T) {
 		wander(r, w, 40)
 
 		found := w.findings()
-		if len(found) > 1 {
-			r.Fatalf("several findings: %+v", found)
-		}
-		for _, f := range found {
+		seen := map[string]bool{}
+		for i, f := range found {
+			id := finding.ID(found, i)
+			_, passer, _ := strings.Cut(id, "@")
+			if len(f.Parties) > 1 || seen[passer] || finding.IndexByID(found, id) != i {
+				r.Fatalf("%s is not the only finding of one passer: %+v", id, found)
+			}
+			seen[passer] = true
+
 			for _, party := range f.Parties {
 				named++
 				isTheirPass := func(seq int64) bool {

@@ -2,7 +2,8 @@
 // journals, procedures or calendars.
 //
 // Passing the buck is sending a case away with nothing to show for it, after sitting on it or more than once. [Judge]
-// applies that rule to a list of passes, and says who did it, if the passes show that.
+// applies that rule to a list of passes, and names each party that did so. It also reports a loop or a long
+// route for which nobody can be named.
 //
 // The API of this package may change in any release.
 //

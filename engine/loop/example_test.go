@@ -13,15 +13,17 @@ func Example() {
 	binh := loop.Party{Unit: "land", Officer: "binh"}
 	chair := loop.Party{Unit: "board", Officer: "chair"}
 
-	judgement := loop.Judge([]loop.Pass{
+	judgements := loop.Judge([]loop.Pass{
 		{
 			Kind: loop.Forward, By: binh, To: "roads", IsEmpty: true,
 			Step: "examine", Held: 62 * time.Hour, HeldInPerson: 60 * time.Hour, Allowed: 64 * time.Hour,
 		},
 		{Kind: loop.SendBack, By: chair, CameBack: true},
 	})
-	fmt.Println(judgement.Verdict, judgement.Evidence)
-	// Output: passed-on [{0 {land binh} 60h0m0s}]
+	for _, judgement := range judgements {
+		fmt.Println(judgement.Verdict, judgement.Party.Officer, judgement.Evidence[0].Held)
+	}
+	// Output: passed-on binh 60h0m0s
 }
 
 // The land office sends a dossier back to the desk twice. Handing over the result at the end is no return.

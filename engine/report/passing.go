@@ -119,7 +119,7 @@ func (o *overview) isScopedToDistrict(ctx context.Context) (bool, error) {
 	return info.ForAudit, err
 }
 
-// setPassedInAll replaces the sums of the districts' buck-passing, which lack chains and may have a case twice.
+// setPassedInAll replaces the sums of the districts' buck-passing, which lack outside bodies and may have a case twice.
 func (o *overview) setPassedInAll(passed passedCases) {
 	period, weeks := o.sumCounts(passed.countsFor())
 	o.doc.Passed = &auditview.Passed{BuckPassing: int64(period.BuckPassing), Explained: int64(period.Explained)}

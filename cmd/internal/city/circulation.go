@@ -18,7 +18,7 @@ var circulationScenarios = []scenario{
 	{"ping-pong", returnUntilRefused, correctOnce, limitsLoops, nil},
 	{"ping-pong", breakLoop, correctOnce, allowsReturns, nil},
 	{"ping-pong", goRound, transfer, sharesStep(3), nil},
-	{"passed-on", pushOn, transfer, sharesStep(3), nil},
+	{"passed-on", pushOn, transfer, sharesStep(4), nil},
 	{"passed-on", pushUp, escalateProperly, allowsEscalation, nil},
 	{"passed-on", passRound, workRound, both(sharesStep(4), offers(addsDocument)), nil},
 	{"passed-on", passThrough, workAtOnce, hasSkippableStep, nil},
@@ -27,6 +27,9 @@ var circulationScenarios = []scenario{
 
 // returnsInLoop is how many returns make a loop even if the drafts are on paper.
 const returnsInLoop = 3
+
+// forwardsInLongRoute is how many forwards without work make a long route.
+const forwardsInLongRoute = 3
 
 // pingPong returns a case repeatedly; it comes back unchanged each time.
 func pingPong(p *process) {
@@ -227,7 +230,8 @@ func workAtOnce(p *process) {
 }
 
 // forwardThrough forwards the case from unit to unit without work, and labels that. A single unit is to
-// blame for its pass. Several that each pass once make a chain, for which nobody may be named.
+// blame for its pass. Several that each pass once make a loop or a long route, for which nobody may be
+// named.
 func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	var units []string
 	since := p.activeSince
@@ -246,10 +250,10 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	p.returns++ // the new holder does not return it
 }
 
-// labelUnfinishedRun labels the chain of units that had forwarded a case when the end of the simulation cut their
-// script off. What was to become a loop is until then a case that was passed on.
+// labelUnfinishedRun labels the units' forwards when the end of the simulation has cut their script off. What was to
+// become a loop is until then a long route, if it has enough forwards.
 func (p *process) labelUnfinishedRun(since time.Time, units []string) {
-	if p.exited && len(units) >= 2 {
+	if p.exited && len(units) >= forwardsInLongRoute {
 		p.labelSince("passed-on", since)
 	}
 }
@@ -281,13 +285,13 @@ func goRound(p *process) {
 
 // pushOn forwards a case through units that do not want it.
 func pushOn(p *process) {
-	const n = 2
+	const n = forwardsInLongRoute
 	p.forwardThrough("passed-on", afterReading, p.findPeers(n)[:n]...)
 }
 
 // passRound forwards a case through units, none of which keeps it for an hour.
 func passRound(p *process) {
-	const n = 3
+	const n = forwardsInLongRoute
 	p.forwardThrough("passed-on", withoutReading, p.findPeers(n)[:n]...)
 }
 
@@ -347,7 +351,7 @@ func bounceBetweenDivisions(p *process) {
 		}
 	}
 
-	// Only the last forward can repeat an earlier one. Otherwise they make a chain, which names nobody.
+	// Only the last forward can repeat an earlier one. Otherwise they make a loop that names nobody.
 	if senders[forwardsInLoop] == senders[0] && p.latest.Holder.Unit == senders[1] {
 		p.labelSince("ping-pong", since, senders[0])
 	} else {

@@ -35,7 +35,7 @@ type Audit struct {
 	Period view.Period `json:"period,omitempty"`
 	// Figures are the figures of each district, recomputed from its journals. There are none for the audit of one case.
 	Figures []AuditFigures `json:"figures"`
-	// Passed is the total of buck-passing, with the chains that count for no district.
+	// Passed is the total of buck-passing, which has each case once.
 	Passed Passed `json:"passed"`
 	// IsUnverified reports that the audit has found a discrepancy, and has gone on to report on all districts. Nothing
 	// is then proved about the figures and findings. It is omitted if false.
@@ -108,7 +108,7 @@ type AuditFigures struct {
 
 // Passed is the total of buck-passing. It has each case once, whether that names several districts or none.
 type Passed struct {
-	// BuckPassing counts the chains, and the cases in which some party has no accepted answer.
+	// BuckPassing counts the cases in which some party has no accepted answer.
 	BuckPassing int64 `json:"buck_passing"`
 	// Explained counts the cases in which all parties have accepted answers.
 	Explained int64 `json:"explained"`

@@ -130,7 +130,7 @@ func TestTheAuditListsAChildThatGaveItselfTime(t *testing.T) {
 	}
 }
 
-func TestAChainCountsOnlyInTheTotal(t *testing.T) {
+func TestLoopWithoutAPartyNeverCountsAsBuckPassing(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		second := k.transfer("east", k.open("east", k.upload("plan")), "west")
 		time.Sleep(time.Minute)
@@ -138,18 +138,18 @@ func TestAChainCountsOnlyInTheTotal(t *testing.T) {
 
 		verdict, err := audit.Replay(t.Context(), k.Store, audit.Options{})
 		Must(t, err)
-		if verdict.Passed.BuckPassing != 1 || verdict.Figures[0].BuckPassing+verdict.Figures[1].BuckPassing != 0 {
+		if verdict.Passed.BuckPassing != 0 || verdict.Figures[0].BuckPassing+verdict.Figures[1].BuckPassing != 0 {
 			t.Errorf("the audit has %+v in all, and %+v", verdict.Passed, verdict.Figures)
 		}
 
-		for district, want := range map[string]int{"": 1, "east": 0, "west": 0} {
+		for _, district := range []string{"", "east", "west"} {
 			client := k.InDistrict(district)
 			doc, err := report.For(client).Overview(t.Context(), report.OverviewQuery{})
 			Must(t, err)
 			list, err := client.Cases(t.Context(), view.Query{Report: view.ReportFilter{PassedIn: doc.Period}})
 			Must(t, err)
-			if doc.Total().BuckPassing != want || len(list.Cases) != want {
-				t.Errorf("%q counts %d and lists %d, want %d", district, doc.Total().BuckPassing, len(list.Cases), want)
+			if doc.Total().BuckPassing != 0 || len(list.Cases) != 0 {
+				t.Errorf("%q counts %d and lists %d, want 0", district, doc.Total().BuckPassing, len(list.Cases))
 			}
 		}
 	})
@@ -159,8 +159,8 @@ func TestTheAuditCountsBuckPassingForTheSenderOnly(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
 		time.Sleep(3 * 24 * time.Hour)
-		if second := k.transfer("east", first, "west"); len(k.CaseOf("west", second).Findings) == 0 {
-			t.Fatal("the successor has no finding")
+		if second := k.transfer("east", first, "west"); len(k.CaseOf("west", second).Findings) != 0 {
+			t.Error("the successor repeats the finding of the transferred case")
 		}
 
 		verdict, err := audit.Replay(t.Context(), k.Store, audit.Options{})

@@ -41,7 +41,7 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 		aroseInPeriod := !f.At.Before(from)
 		if aroseInPeriod || keepsEarlierFindings {
 			review.Found = append(review.Found, f)
-			if !f.IsChain() && !finding.IsAnswered(found, i, answers) {
+			if !f.IsRoute() && !finding.IsAnswered(found, i, answers) {
 				review.Open = append(review.Open, f)
 				review.Unanswered[f.Family]++
 			}

@@ -54,7 +54,7 @@ func (p Passing) Districts() (districts []string) {
 }
 
 // For returns how the case counts for the districts of one lineage. Given none, it returns how the case counts in a
-// total, which has chains and outside bodies too.
+// total, which includes outside bodies.
 func (p Passing) For(lineage ...string) (standing Standing) {
 	for word := range strings.FieldsSeq(p.passers) {
 		district, own, _ := strings.Cut(word, "=")

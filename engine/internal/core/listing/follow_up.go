@@ -68,8 +68,8 @@ func mayFollowUp(org *organisation.View, officer string, summary *store.Summary,
 
 	// Findings on two sibling units go to the head of each, whereas heads has their common superior. Likewise, a
 	// finding that names a unit's head goes to the next head above, but another on that unit does not, so each unit is
-	// tried without the officers. An empty unit stands for a finding without parties, or for a party without a unit.
-	// The summary does not tell who gets those.
+	// tried without the officers. An empty unit stands for a finding without parties, a finding about forwards, or a
+	// party without a unit. The summary does not tell who gets those.
 	mayGoElsewhere := func(unit string) bool {
 		return unit == "" || !slices.Equal(org.HeadsOver([]string{unit}, nil, now), heads)
 	}
