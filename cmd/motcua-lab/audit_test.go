@@ -127,6 +127,7 @@ type naiveCase struct {
 	waitedOnLeave  bool                 // somebody who could have worked on it was on leave
 	hasOwnWord     bool                 // somebody other than the applicant or the parent postponed a due date
 	isDropped      bool                 // somebody other than the applicant ended it without a decision
+	hasSimilar     bool                 // the opening recorded a similar case that it does not follow
 	firstPromised  map[string]time.Time // the earliest due date of each timer, also in earlier cases
 	legal          map[string]time.Time // the last one
 	worked         []time.Time          // when officers made entries
@@ -144,6 +145,9 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 		c.noteLeave(t, eng, e.At)
 		check(t, casefile.Apply(&c.Case, &e))
 		c.noteDueDates(&e)
+		if e.Opening != nil {
+			c.hasSimilar = len(e.Opening.Similar) > 0
+		}
 		if e.ByOfficer() {
 			c.worked = append(c.worked, e.At)
 			rosters, err := signin.ReadOfficers(t.Context(), eng, c.District)
@@ -265,6 +269,8 @@ func (c *naiveCase) mayGain(kind auditview.Check, national *calendar.Calendar) b
 		return c.Parent.Case == "" && (c.isDropped || c.needsOwnWord())
 	case auditview.CheckOwnWord:
 		return c.Parent.Case != "" && c.needsOwnWord()
+	case auditview.CheckRefiling:
+		return c.hasSimilar
 	case auditview.CheckReceipt:
 		return c.isJustAfterCutOff()
 	case auditview.CheckClosure:

@@ -36,7 +36,7 @@
 //
 // WORD is KEY=VALUE for any key of the command's input, such as floors=2, lacks=a,b, unit=U,
 // unit-CHILD=U, officer=OFFICER or extend-TIMER="5 working days". Or it is doc:NAME, for=OFFICER,
-// expect=SEQ, id=ID, district=DISTRICT, follows=CASE|none, applicant=WHO, received=2026-03-06T09:00
+// expect=SEQ, id=ID, district=DISTRICT, follows=CASE, applicant=WHO, received=2026-03-06T09:00
 // or as=NAME; erase takes the name of what it erases. A case is named by as=, and a child case by
 // its name in the procedure; without @CASE a line refers to the first case. Values with spaces need
 // double quotes.

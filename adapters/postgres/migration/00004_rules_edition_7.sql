@@ -34,3 +34,6 @@ revoke all on all functions in schema motcua from public;
 grant execute on all functions in schema motcua to motcua_app;
 
 alter table motcua.district rename column lease_fence to fencing_token;
+
+-- Older releases used these items to infer links between cases. Nothing reads or expires them any more.
+delete from motcua.item where kind in ('pointer', 'pointer-key', 'voided');

@@ -120,14 +120,10 @@ func voidDuplicate(p *process) {
 }
 
 // voidHonestly voids a case that should not have been entered, one that was entered under the wrong procedure, or one
-// whose mistake comes to light late. Another case replaces the last two. Half of the time it does not name the voided
-// case, as when the desk forgets to.
+// whose mistake comes to light late. Another case replaces the last two.
 func voidHonestly(p *process) {
 	c := p.city
-	replacement := application{applicant: p.applicant}
-	if c.chance(50) {
-		replacement.follows = p.id
-	}
+	replacement := application{applicant: p.applicant, follows: p.id}
 
 	// 0 should not have been entered, 1 has the wrong procedure, and 2 and 3 come to light late.
 	mistake := c.between(0, 3)

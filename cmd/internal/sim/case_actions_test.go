@@ -111,7 +111,7 @@ func (w *world) prepareOpening(s step) *write {
 	wr.body, wr.header = opening, map[string]string{"Idempotency-Key": w.commandID()}
 	if s.get("via") == "page" {
 		form := pageForm(opening.formBody)
-		maps.Copy(form, url.Values{"procedure": {opening.Procedure}, "received": {opening.Received}, "id": {w.commandID()}, "despite": {"yes"}})
+		maps.Copy(form, url.Values{"procedure": {opening.Procedure}, "received": {opening.Received}, "id": {w.commandID()}, "follows": {"none"}})
 		form.Set("district", opening.District)
 		wr.path, wr.body, wr.header = "/reception", form, nil
 	}

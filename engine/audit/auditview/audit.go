@@ -218,6 +218,7 @@ const (
 	CheckAdoption     Check = "adoption"      // no case is on time only because of the version that it was opened under
 	CheckFirstPromise Check = "promise"       // no case has missed its first promise on the office's word alone
 	CheckReceipt      Check = "receipt"       // no case was entered just after a cut-off to gain a day, or continues a grant
+	CheckRefiling     Check = "refiling"      // no case gained by seeming to repeat an earlier one without a link to it
 	CheckMigration    Check = "migration"     // no migration has waived a step, or hidden lateness
 	CheckCorrection   Check = "correction"    // no correction has hidden lateness that the check promise does not list
 	CheckOwnWord      Check = "own-word"      // no child case is on time only by its own office's word

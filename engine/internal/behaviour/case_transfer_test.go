@@ -116,8 +116,14 @@ func withKiosks(t *testing.T, test func(*testing.T, kiosks)) {
 
 func (k kiosks) open(ward string, plan any) string {
 	k.T.Helper()
+	return k.refile(ward, "", plan)
+}
+
+// refile opens a case that follows an earlier one, unless that is "".
+func (k kiosks) refile(ward, earlier string, plan any) string {
+	k.T.Helper()
 	cmd := engine.Command{Input: map[string]any{"owner": "Lan", "area": 9, "plan": plan}}
-	opening := engine.Opening{Procedure: "kiosk", Applicant: "lan-1", Command: cmd}
+	opening := engine.Opening{Procedure: "kiosk", Applicant: "lan-1", Follows: earlier, Command: cmd}
 	opened, err := k.AsOfficer(ward, "mai").OpenCase(k.T.Context(), opening)
 	Must(k.T, err)
 	return opened.Case
@@ -296,7 +302,7 @@ func TestAVoidedSuccessorDoesNotCancelTheFirstPromise(t *testing.T) {
 		time.Sleep(48 * time.Hour)
 		Must(t, k.RunOnce(t.Context()))
 
-		again := k.CaseOf("east", k.open("east", nil))
+		again := k.CaseOf("east", k.refile("east", first, nil))
 		if len(again.Trail) != 1 || !again.FirstPromise.Due.Equal(want) {
 			t.Errorf("the refiling has the trail %v and the first promise %v, want one case and %v", again.Trail, again.FirstPromise.Due, want)
 		}
@@ -371,7 +377,7 @@ func TestATrailTellsWhichRefilingBroughtANewFile(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		var id string
 		for _, plan := range []string{"first", "first", "second"} {
-			id = k.open("east", k.upload(plan))
+			id = k.refile("east", id, k.upload(plan))
 			Must(t, k.do("east", id, "refuse", anyReason))
 			time.Sleep(time.Hour)
 			Must(t, k.RunOnce(t.Context()))

@@ -215,9 +215,7 @@ func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted boo
 
 	again := PermitOpening("")
 	again.At = time.Time{}
-	if numbers, err := c.Duplicates(ctx, again); err != nil || !slices.Equal(numbers, []string{sound.Number}) {
-		t.Errorf("duplicates: %v, %v", numbers, err)
-	}
+	wantSimilar(t, c.Client, again, sound.Number)
 	Must(t, ErrOf(c.OpenCase(ctx, again)))
 	c.Act(sound.Case, "more", "an")
 	c.Load(Replaced(Ward, "units:", PowerCut))

@@ -209,16 +209,11 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 	testcity.Must(t, d.send("ward", "an", withdrawn.Case, "withdraw"))
 	original := d.receive("ward", "Lan")
 	desk := d.AsOfficer("near", "an")
-	if numbers, err := desk.InDistrict("ward").Duplicates(t.Context(), licenceFor("Lan")); err != nil || len(numbers) > 0 {
-		t.Errorf("the desk is warned of %v: %v", numbers, err)
-	}
+	wantSimilar(t, desk.InDistrict("ward"), licenceFor("Lan"))
 	byOperator := licenceFor("Minh")
 	byOperator.Actor = "near:an"
 	again, err := d.OpenCase(t.Context(), byOperator)
 	testcity.Must(t, err)
-	if follows := entryOf(again).Opening.Follows; follows != withdrawn.Case {
-		t.Errorf("a refiling that the desk has recorded follows %q", follows)
-	}
 	testcity.Must(t, d.send("ward", "an", again.Case, "withdraw"))
 	follower := licenceFor("Minh")
 	follower.Follows = again.Case
@@ -234,7 +229,7 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 		testcity.Must(t, err)
 		shown, err := json.Marshal(c)
 		testcity.Must(t, err)
-		for _, other := range []engine.Result{original, followed} {
+		for _, other := range []engine.Result{withdrawn, original, followed} {
 			if strings.Contains(string(shown), other.Number) || strings.Contains(string(shown), other.Case) {
 				t.Errorf("case %s tells the desk of %s", c.Number, other.Number)
 			}

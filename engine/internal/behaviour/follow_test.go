@@ -86,66 +86,18 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	}
 }
 
-func TestAnApplicantIsRecognised(t *testing.T) {
-	c := VirtualCity(t)
-	first := c.Open("").Case
-	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
-	second := openFollowing(c, "", Monday.Add(2*time.Hour))
-	if Deref(second.Follows) != first || !second.Received.Equal(Monday) || !c.Entries("ward", second.ID)[0].Opening.Predecessor.Inferred {
-		t.Errorf("it follows %q, received %v", Deref(second.Follows), second.Received)
-	}
-	// A case that is open, was followed already or got its result is not followed.
-	third := openFollowing(c, "", Monday.Add(3*time.Hour))
-	c.MustDo(third.ID, "pass", "an", Monday.Add(4*time.Hour))
-	c.MustDo(third.ID, "sign", "chi", Monday.Add(5*time.Hour))
-	c.MustDo(third.ID, "give", "an", Monday.Add(6*time.Hour))
-	fourth := openFollowing(c, "", Monday.Add(7*time.Hour))
-	if third.Follows != nil || fourth.Follows != nil {
-		t.Errorf("new matters follow %q and %q", Deref(third.Follows), Deref(fourth.Follows))
-	}
-	c.MustDo(fourth.ID, "withdraw", "applicant", Monday.AddDate(0, 0, 1))
-	o := PermitOpening("")
-	o.Applicant, o.At = "Trần Văn B", Monday.AddDate(0, 0, 2)
-	other, err := c.OpenCase(t.Context(), o)
-	if err != nil || c.CaseOf("ward", other.Case).Follows != nil {
-		t.Errorf("another applicant follows, %v", err)
-	}
-	if late := openFollowing(c, "", Monday.AddDate(0, 0, 32)); late.Follows != nil {
-		t.Errorf("months later it follows %q", Deref(late.Follows))
-	}
-	c.CheckAudit()
-}
+func TestACaseIsSimilarByTheOldNameAndTheCorrectedOne(t *testing.T) {
+	c := licenceCity(t)
+	first, err := c.OpenCase(t.Context(), openLicence(3, Monday))
+	Must(t, err)
+	expect(c, "", first.Case, because(engine.Correct, "binh", march(2, 10), "name", "Trần Thị Bê"))
+	c.MustDo(first.Case, "withdraw", "binh", march(6, 16))
 
-func TestErasureEndsRecognition(t *testing.T) {
-	c := VirtualCity(t)
-	first := c.Open("").Case
-	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
-	if _, err := c.Do(t.Context(), first, Erasure(engine.ActorApplicant)); err != nil {
-		t.Fatal(err)
-	}
-	if second := openFollowing(c, "", Monday.Add(2*time.Hour)); second.Follows != nil {
-		t.Errorf("it follows %q", Deref(second.Follows))
-	}
-	c.CheckAudit()
-}
-
-func TestAnApplicantIsRecognisedByTheOldNameAndTheCorrectedOne(t *testing.T) {
-	for name, isSame := range map[string]bool{"Trần Thị B": true, "trần thị bê": true, "Trần Thị Bê Ba": false} {
-		c := licenceCity(t)
-		o := openLicence(3, Monday)
-		o.Applicant = o.Input["name"].(string)
-		first, err := c.OpenCase(t.Context(), o)
-		Must(t, err)
-		expect(c, "", first.Case, because(engine.Correct, "binh", march(2, 10), "name", "Trần Thị Bê"))
-		c.MustDo(first.Case, "withdraw", "binh", march(6, 16))
-		o = openLicence(3, march(9, 9))
+	for name, want := range map[string][]string{"Trần Thị B": {first.Number}, "trần thị bê": {first.Number}, "Trần Thị Bê Ba": nil} {
+		o := openLicence(3, time.Time{})
 		o.Applicant, o.Input["name"] = name, name
-		second, err := c.OpenCase(t.Context(), o)
-		Must(t, err)
-		if follows := c.CaseOf("ward", second.Case).Follows; (follows != nil) != isSame {
-			t.Errorf("the case of %s follows %v", name, follows)
-		}
-		c.CheckAudit()
+		delete(o.Input, "form") // the same file would match under any name
+		wantSimilar(t, c.Client, o, want...)
 	}
 }
 

@@ -1,18 +1,14 @@
 package behaviour
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/kv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -107,66 +103,13 @@ func (k booths) refusedInEast() engine.Result {
 	return k.do(k.open("east", vendor.booth(), ""), "refuse", anyReason)
 }
 
-func countItems(c *City, table kv.Table) int {
-	items, err := table.Items(c.T.Context(), c.Store, "")
-	Must(c.T, err)
-	return len(items)
-}
-
-func TestARefilingIsLinkedOnceThroughoutItsProvince(t *testing.T) {
-	k := newBooths(t, boothProcedure)
-	k.refusedInEast()
-	k.open("far", vendor.booth(), "")
-	k.open("west", filer{name: vendor.name}.booth(), "")
-
-	k.do(k.open("west", vendor.booth(), "east"), "withdraw", anyReason)
-	byNumber := filer{number: vendor.number, name: "Tư"}.booth()
-	k.do(k.open("east", byNumber, "east west"), "not_competent", anyReason)
-	k.open("hill", vendor.booth(), "east west east")
-	for _, ward := range []string{"east", "west", "hill"} {
-		k.open(ward, vendor.booth(), "")
-	}
-	k.CheckAudit()
-}
-
-func TestAClerkLinksARefilingToACaseThatSheCannotRead(t *testing.T) {
-	k := newBooths(t, boothProcedure)
-	refused := k.refusedInEast()
-	clerk := k.AsOfficer("west", "mai")
-
-	opened, err := clerk.OpenCase(t.Context(), vendor.booth())
-	Must(t, err)
-	shown, err := clerk.Case(t.Context(), opened.Case)
-	Must(t, err)
-	if len(shown.Trail) != 1 || shown.Trail[0].Number != refused.Number {
-		t.Errorf("the trail is %+v, want only %s", shown.Trail, refused.Number)
-	}
-	if _, err := clerk.InDistrict("east").Case(t.Context(), refused.Case); err == nil {
-		t.Error("the clerk reads the earlier case, want an error")
-	}
-	k.CheckAudit()
-}
-
-func TestALapseThatNobodyHasProcessedIsLinked(t *testing.T) {
-	k := newBooths(t, boothProcedure)
-	k.open("east", vendor.booth(), "")
-	later := vendor.booth()
-	later.At = march(16, 9)
-	k.open("west", later, "east")
-}
-
-func TestAnIDThatIsOnlyANameLinksNoOtherWard(t *testing.T) {
-	k := newBooths(t, boothProcedure)
-	o := filer{id: vendor.name, name: vendor.name}.booth()
-	k.do(k.open("east", o, ""), "refuse", anyReason)
-	k.open("west", o, "")
-}
-
 func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	withdrawn := k.do(k.open("east", vendor.booth(), ""), "withdraw", anyReason)
 	reopen := engine.Command{Event: engine.Reopen, Actor: "mai", Input: anyReason}
-	mistake := k.open("west", vendor.booth(), "east")
+	refiling := vendor.booth()
+	refiling.Follows = withdrawn.Case
+	mistake := k.open("east", refiling, "east")
 	if _, err := k.InDistrict("east").Do(t.Context(), withdrawn.Case, reopen); RefusalCode(err) == "" {
 		t.Errorf("reopening a continued case: %v", err)
 	}
@@ -179,57 +122,13 @@ func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
 	}
 	correct(mistake, engine.Void)
 	correct(withdrawn, engine.Reopen)
-	k.open("hill", vendor.booth(), "")
 }
 
-func TestOnlyARecordedOpeningTellsOfACaseInAnotherWard(t *testing.T) {
-	k := newBooths(t, boothProcedure)
-	k.refusedInEast()
-	clerk := k.AsOfficer("west", "mai")
-	probe := func(id string) string {
-		o := filer{id: id, name: vendor.name}.booth()
-		form, err := clerk.OpeningOptions(t.Context(), o)
-		Must(t, err)
-		duplicates, err := clerk.Duplicates(t.Context(), o)
-		Must(t, err)
-		delete(o.Input, "name")
-		o.ID = "probe" // the refusal names the case by this id
-		_, refusal := clerk.OpenCase(t.Context(), o)
-		shown, err := json.Marshal([]any{form, duplicates, refusal.Error()})
-		Must(t, err)
-		return string(shown)
-	}
-	if known, stranger := probe(vendor.id), probe("login-8"); known != stranger {
-		t.Errorf("the clerk sees\n%s\nbut for a stranger\n%s", known, stranger)
-	}
-	k.open("west", vendor.booth(), "east")
-}
-
-func TestAnOpeningGoesOnUnlinkedDuringAnOutage(t *testing.T) {
+func TestAnOpeningGoesOnDuringAnOutageOfAnotherDistrict(t *testing.T) {
 	for _, down := range []string{"north", "east"} {
 		k := newBooths(t, boothProcedure)
 		k.refusedInEast()
 		k.faulty.Inject(storetest.Fault{District: down})
-		k.open("west", vendor.booth(), "")
-	}
-}
-
-func TestPointersGoWithTheirPurpose(t *testing.T) {
-	for _, cause := range []string{"expiry", engine.ActorApplicant, "number"} {
-		k := newBooths(t, boothProcedure)
-		refused := k.refusedInEast()
-		if n := countItems(k.City, kv.Pointer); n != 2 {
-			t.Errorf("an id and a number have %d pointers", n)
-		}
-		if cause == "expiry" {
-			Must(t, k.Advance(t.Context(), Monday.AddDate(0, 0, 31)))
-			Must(t, k.RunOnce(t.Context()))
-		} else {
-			k.do(refused, engine.Erase, Erasure(cause).Input)
-		}
-		if n := countItems(k.City, kv.Pointer); n > 0 {
-			t.Errorf("%s: %d pointers remain", cause, n)
-		}
 		k.open("west", vendor.booth(), "")
 	}
 }
@@ -241,9 +140,7 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 		sent := k.do(way[i], engine.Transfer, map[string]any{"district": ward, engine.KeyReason: "Not ours"})
 		way = append(way, engine.Result{District: ward, Case: entryOf(sent).TransferredTo.Case, At: sent.At})
 	}
-	k.open("east", vendor.booth(), "")
 	k.do(way[2], "refuse", anyReason)
-	k.open("west", vendor.booth(), "east west hill")
 
 	erasure := Erasure(engine.ActorApplicant)
 	erasure.Actor = "mai"
@@ -283,55 +180,6 @@ func TestAnErasureNamesTheCopiesBeyondAReplacement(t *testing.T) {
 	}
 }
 
-func TestCopiesAndConfidentialCasesHaveNoPointers(t *testing.T) {
-	ordinary, secret := newBooths(t, boothProcedure), newBooths(t, boothProcedure+"confidential: true")
-	ordinary.refusedInEast()
-	secret.refusedInEast()
-	for name, c := range map[string]*City{
-		"backup":       ordinary.MustBackUp(backup.Options{}),
-		"audit copy":   ordinary.MustBackUp(backup.Options{ForAudit: true}),
-		"confidential": secret.City,
-	} {
-		if n := countItems(c, kv.Pointer) + countItems(c, kv.PointerKey); n > 0 {
-			t.Errorf("%s: %d items", name, n)
-		}
-	}
-}
-
-func TestARefilingIsLinkedAfterARestore(t *testing.T) {
-	t.Run("whole", func(t *testing.T) { refileAfterRestore(t, false) })
-	t.Run("interrupted and repeated", func(t *testing.T) { refileAfterRestore(t, true) })
-}
-
-func refileAfterRestore(t *testing.T, isInterrupted bool) {
-	k := newBooths(t, boothProcedure)
-	k.refusedInEast()
-	s, err := sqlite.Open(t.Context(), sqlite.Config{Path: t.TempDir() + "/motcua.db", Mode: sqlite.Create, Virtual: true})
-	Must(t, err)
-	t.Cleanup(func() { _ = s.Close() })
-
-	restored := booths{City: AnotherNode(t, s, nil)}
-	copied := k.MustBackUp(backup.Options{}).Store
-	restore := func() {
-		_, _, err := backup.Restore(t.Context(), restored.Engine, copied, backup.Options{})
-		Must(t, err)
-	}
-
-	restore()
-	if isInterrupted { // after its transaction, and before the pointers
-		pointers, err := kv.Pointer.Items(t.Context(), s, "")
-		Must(t, err)
-		for _, pointer := range pointers {
-			Must(t, kv.Pointer.Delete(t.Context(), s, pointer.District, pointer.Name))
-		}
-		restore()
-	}
-
-	restored.Approve()
-	restored.open("west", vendor.booth(), "east")
-	restored.CheckAudit()
-}
-
 func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	withPlan := func() engine.Opening {
@@ -339,8 +187,9 @@ func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
 		o.Input["plan"] = receive(k.City, "first").ID
 		return o
 	}
-	k.do(k.open("east", withPlan(), ""), "refuse", anyReason)
-	refiled := k.open("west", withPlan(), "east")
+	refiling := withPlan()
+	refiling.Follows = k.do(k.open("east", withPlan(), ""), "refuse", anyReason).Case
+	refiled := k.open("east", refiling, "east")
 	if entryOf(refiled).Opening.Predecessor.Previous().IsRenewed {
 		t.Error("the same plan renews the application")
 	}
@@ -352,7 +201,7 @@ func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
 		add := engine.Command{ID: string(rune('a' + i)), Event: "add", Actor: "mai"}
 		add = WithInput(add, step.document, receive(k.City, step.text).ID)
 		for range 2 { // a retry must not find its own file
-			added, err := k.InDistrict("west").Do(t.Context(), refiled.Case, add)
+			added, err := k.InDistrict("east").Do(t.Context(), refiled.Case, add)
 			Must(t, err)
 			if marks := entryOf(added).Unchanged; slices.Contains(marks, step.document) != step.isUnchanged {
 				t.Errorf("%+v: the entry marks %q", step, marks)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -105,7 +104,7 @@ func TestOnlyAnUnchangedApplicantKeepsTheApplicationInAReplacement(t *testing.T)
 	for name, test := range map[string]struct {
 		who        filer
 		key        string
-		isInferred bool
+		isUnlinked bool
 		inherits   bool
 	}{
 		"the same":       {who: vendor, inherits: true},
@@ -114,7 +113,7 @@ func TestOnlyAnUnchangedApplicantKeepsTheApplicationInAReplacement(t *testing.T)
 		"another number": {who: filer{id: vendor.id, number: "001090054321", name: vendor.name}},
 		"a similar id":   {who: filer{id: strings.ToUpper(vendor.id), name: vendor.name}},
 		"another key":    {who: vendor, key: "K-2"},
-		"not named":      {who: vendor, isInferred: true},
+		"not named":      {who: vendor, isUnlinked: true},
 
 		"other diacritics":                 {who: filer{name: "Hà Văn Tú"}},
 		"other diacritics with the number": {who: filer{number: vendor.number, name: "Hà Văn Tú"}, inherits: true},
@@ -125,7 +124,7 @@ func TestOnlyAnUnchangedApplicantKeepsTheApplicationInAReplacement(t *testing.T)
 			voidForReplacement(k.City, "east", voided.Case)
 			opening := test.who.booth()
 			opening.Key = test.key
-			if !test.isInferred {
+			if !test.isUnlinked {
 				opening.Follows = voided.Case
 			}
 
@@ -266,29 +265,6 @@ func TestTheAuditChecksAnOriginAgainstTheOtherDistrict(t *testing.T) {
 	}
 }
 
-func TestAnUncheckedIdentityNumberDoesNotTakeOverATrail(t *testing.T) {
-	online := strings.NewReplacer(
-		"by: [one_stop]", "by: [one_stop, applicant]",
-		"Withdraw, needs: [reason]", "Withdraw, by: [applicant]",
-	).Replace(boothProcedure)
-	victim := filer{number: vendor.number, name: vendor.name}
-
-	for _, ward := range []string{"east", "west", "hill"} {
-		k := newBooths(t, online)
-		k.do(k.open("east", victim.booth(), ""), "refuse", anyReason)
-		Must(t, k.Advance(t.Context(), Monday.Add(2*time.Hour)))
-
-		portal := &view.Service{Name: "portal", Province: "north", ForApplicants: true}
-		stranger := applicant.WithLogin(k.Engine, portal, "stranger")
-		application := applicant.Application{District: "hill", Procedure: "booth", Input: victim.booth().Input}
-		filed, err := stranger.Apply(t.Context(), application)
-		Must(t, err)
-		Must(t, ErrOf(stranger.Do(t.Context(), filed.Number, filed.Actions[0].ID, nil)))
-		Must(t, k.RunOnce(t.Context()))
-
-		k.open(ward, victim.booth(), "east")
-	}
-}
 
 func TestARefilingLinksFromTheIssueOfARefusal(t *testing.T) {
 	withHandOver := strings.NewReplacer(
@@ -304,16 +280,21 @@ func TestARefilingLinksFromTheIssueOfARefusal(t *testing.T) {
   done:`,
 	).Replace(boothProcedure)
 
-	for _, ward := range []string{"east", "west"} {
-		k := newBooths(t, withHandOver)
-		first := k.refusedInEast()
-		k.do(k.open(ward, vendor.booth(), "east"), "refuse", anyReason)
-
-		// The first refusal is collected last, and must not hide the second.
-		handOver := engine.Command{Event: "give", Actor: "mai", At: Monday.Add(5 * time.Hour)}
-		Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), first.Case, handOver)))
-		Must(t, k.RunOnce(t.Context()))
-		k.open("hill", vendor.booth(), "east "+ward)
-		k.CheckAudit()
+	k := newBooths(t, withHandOver)
+	first := k.refusedInEast()
+	refiling := vendor.booth()
+	similar, err := k.InDistrict("east").SimilarCases(t.Context(), refiling)
+	Must(t, err)
+	if len(similar) != 1 || similar[0].Open {
+		t.Errorf("the similar cases are %+v, want the refused case as one that can be followed", similar)
 	}
+	refiling.Follows = first.Case
+	second := k.do(k.open("east", refiling, "east"), "refuse", anyReason)
+
+	// The first refusal is collected last, which must not change the trail.
+	handOver := engine.Command{Event: "give", Actor: "mai", At: Monday.Add(5 * time.Hour)}
+	Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), first.Case, handOver)))
+	refiling.Follows = second.Case
+	k.open("east", refiling, "east east")
+	k.CheckAudit()
 }

@@ -29,9 +29,6 @@ var (
 	// Child holds the requests for child cases whose procedure the district does not run yet, under
 	// the id of the child.
 	Child = declare(store.DeferredChildKind, ToAudit, Nobody)
-	// Voided holds the time at which a case was recently voided, or its void was requested, under the id of the case.
-	// It saves an opening from reading every case of a common name.
-	Voided = declare("voided", ToBackup, Nobody)
 	// Successor holds the key of the case that continues a case in another district, under the id of the earlier one.
 	Successor = declare("successor", ToBackup, Nobody)
 	// Keys has one item, under the empty name, which is written before the district opens a case with a key.
@@ -47,13 +44,12 @@ var (
 	Damage = declare("damage", Never, Nobody)
 )
 
-// The tables that link refilings. Their items are kept under the name of a province, which need not be a district.
+// The tables by which releases up to 0.6.0 inferred links between cases. Nothing reads them, and the upgrade deletes
+// their items. They stay declared so that a restore from an old backup or database does not bring the items back.
 var (
-	// Pointer holds an applicant's case that last ended without a result, under an HMAC of applicant and procedure. No
-	// name shows its case, so package txn deletes it, when it expires or the applicant is erased.
-	Pointer = declare("pointer", Never, ErasedByOwner)
-	// PointerKey holds the key of that HMAC, under a random name. If two nodes make one at once, both stay valid.
-	PointerKey = declare("pointer-key", Never, Nobody)
+	_ = declare("voided", Never, Nobody)
+	_ = declare("pointer", Never, Nobody)
+	_ = declare("pointer-key", Never, Nobody)
 )
 
 // The tables of subscriptions and webhooks.

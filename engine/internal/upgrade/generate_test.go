@@ -345,7 +345,7 @@ func (g generator) voidAndReplace() {
 	g.do("voided", "binh", "tiep_nhan", nil)
 	g.do("voided", "binh", engine.Void, values{"reason": "Entered by mistake"})
 	g.do("voided", "chi", engine.Confirm, nil)
-	g.openCase("replacement", "binh", engine.Opening{Procedure: "licence", Applicant: "Applicant of voided"}, nil)
+	g.openCase("replacement", "binh", engine.Opening{Procedure: "licence", Applicant: "Applicant of voided", Follows: g.want.Cases["voided"]}, nil)
 }
 
 // closeYesterday enters a closure late, which reaches the step of the case objection that ended late.

@@ -80,7 +80,7 @@ func (g generator) foundProvince() {
 // refiling opens a case for an applicant who files the same matter again and again.
 var refiling = engine.Opening{Procedure: "ferry-pass", Applicant: "001226000003"}
 
-// refile sends an applicant away from both wards, which leaves a pointer to the second case.
+// refile sends an applicant away twice. Up to 0.6.0 the engine linked the two cases by itself, across the wards.
 func (g generator) refile() {
 	for _, name := range []string{"westfield/sent-away", "westbank/refiled"} {
 		g.openCase(name, "kim", refiling, nil)
@@ -103,15 +103,37 @@ func (in *installation) checkStandard(t *testing.T) {
 	equal(t, "the exceptions", got, map[string][]string{"ferry-pass@2": {"westbank"}, "2026-11-13": {"westbank"}})
 }
 
-// checkRefiling checks that a third application is linked by the release's pointer, and gets the scheduled version.
+// checkRefiling checks that a third application is linked only as stated, and gets the scheduled version.
 func (in *installation) checkRefiling(t *testing.T) {
-	desk := in.eng.As(view.Identity{District: "westfield", Officer: "kim"})
-	opened, err := desk.OpenCase(t.Context(), refiling)
+	third := refiling
+	third.Follows = in.want.Cases["westbank/refiled"]
+	opened, err := in.eng.As(view.Identity{District: "westbank", Officer: "kim"}).OpenCase(t.Context(), third)
 	must(t, err)
-	in.want.Cases["westfield/third"] = opened.Number
+	in.want.Cases["westbank/third"] = opened.Number
+	in.checkTrail(t, "westbank/third", "westfield/sent-away", "westbank/refiled")
 
-	equal(t, "the version", in.read(t, "westfield/third").Version, 3)
-	in.checkTrail(t, "westfield/third", "westfield/sent-away", "westbank/refiled")
+	opened, err = in.eng.As(view.Identity{District: "westfield", Officer: "kim"}).OpenCase(t.Context(), refiling)
+	must(t, err)
+	in.want.Cases["westfield/unlinked"] = opened.Number
+	in.checkTrail(t, "westfield/unlinked")
+	equal(t, "the version", in.read(t, "westfield/unlinked").Version, 3)
+}
+
+// checkInferredLinks checks that the links which the release inferred still stand, and that the items by which it
+// inferred them are gone. checkStates compares the due dates of these cases.
+func (in *installation) checkInferredLinks(t *testing.T) {
+	replacement := in.read(t, "replacement")
+	equal(t, "the replacement was recognised", replacement.Recognised, true)
+	equal(t, "its first receipt", replacement.Received, in.read(t, "voided").Received)
+	if !in.isOf040() {
+		in.checkTrail(t, "westbank/refiled", "westfield/sent-away")
+	}
+
+	for _, kind := range []string{"voided", "pointer", "pointer-key"} {
+		items, err := in.store.Items(t.Context(), kind, "")
+		must(t, err)
+		equal(t, "the items of the kind "+kind, len(items), 0)
+	}
 }
 
 // ownReceipt derives the receipt that a case was given at its opening. Nobody can print that after a transfer.

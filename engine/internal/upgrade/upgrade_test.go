@@ -46,6 +46,7 @@ func TestUpgrade(t *testing.T) {
 		t.Run("proof", f.checkProof)
 
 		t.Run("states", in.checkStates)
+		t.Run("inferred links", in.checkInferredLinks)
 		t.Run("attachments", in.checkAttachments)
 		t.Run("confidential case", in.checkConfidentialCase)
 		t.Run("totals of the release", in.checkTotals)

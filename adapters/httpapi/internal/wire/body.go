@@ -28,7 +28,7 @@ type Opening struct {
 	Event     string `json:"event,omitempty" enum:"open" doc:"The event of an opening's option, which may be sent back or left out"`
 	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
-	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key. After the refusal same_name, give one of its cases, or the word 'none' for another application"`
+	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key. Cases are linked only by this field, which cannot be added later"`
 	Applicant string `json:"applicant,omitempty" maxLength:"1000" doc:"The applicant, preferably with an ID number"`
 	Received  string `json:"received,omitempty" maxLength:"64" doc:"When the case was received on paper, if that was earlier. This time selects the version of the procedure. It requires the input reason, and a head must confirm it"`
 	Form

@@ -139,7 +139,8 @@ func TestTheCounterAsksAboutAVoidedCaseOfTheSameName(t *testing.T) {
 		t.Error("the namesake's case follows the voided one")
 	}
 
-	// The warning of a duplicate must keep the answer, or the two questions would take turns for ever.
+	// A refusal must keep the answer, or the clerk would be asked again.
+	form.Del("value.owner")
 	const kept = `type="checkbox" name="follows" value="none" checked`
-	act.expect(act.post("an", "/reception", form), http.StatusConflict, `name="despite"`, kept)
+	act.expect(act.post("an", "/reception", form), http.StatusUnprocessableEntity, kept)
 }

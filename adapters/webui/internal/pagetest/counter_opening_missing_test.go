@@ -33,7 +33,7 @@ func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
 	c.expectNone(request, "Đơn đề nghị cấp giấy phép", "cam kết")
 
 	// A double click records the visit once.
-	form.Set("despite", "on")
+	form.Set("follows", "none")
 	c.submit("em", "/reception", form)
 	listed, err := c.in("phuong-hoan-kiem").Cases(t.Context(), view.Query{})
 	c.check(err)

@@ -182,7 +182,8 @@ func TestALikelyDuplicateAsksFirst(t *testing.T) {
 		act.expect(act.post("an", "/reception", form), http.StatusSeeOther)
 	}
 	form.Set("id", "2")
-	act.expect(act.post("an", "/reception", form), http.StatusConflict, "-0001", `name="despite"`)
-	form.Set("despite", "1")
+	act.expect(act.post("an", "/reception", form), http.StatusConflict, "-0001", `name="follows" value="none"`)
+	act.expectNone(act.post("an", "/reception", form), `name="follows" value="xa-a-`) // an open case cannot be chosen
+	form.Set("follows", "none")
 	act.expect(act.post("an", "/reception", form), http.StatusSeeOther)
 }
