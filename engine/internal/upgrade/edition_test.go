@@ -19,6 +19,11 @@ func (f fixture) isOf040() bool { return strings.Contains(f.dir, "0.4.0") }
 // isOf050 reports whether release 0.5.0 wrote the fixture.
 func (f fixture) isOf050() bool { return strings.Contains(f.dir, "0.5.0") }
 
+// hasInferredLinks reports whether a release wrote the fixture that linked cases by their applicant.
+func (f fixture) hasInferredLinks() bool {
+	return f.isOf040() || f.isOf050() || strings.Contains(f.dir, "0.6.0")
+}
+
 // districtsWithCases lists the districts that have cases. The town answers for those of the hamlet, which it continues.
 func (f fixture) districtsWithCases() []string {
 	if f.isOf040() {

@@ -80,9 +80,9 @@ func (g generator) foundProvince() {
 // refiling opens a case for an applicant who files the same matter again and again.
 var refiling = engine.Opening{Procedure: "ferry-pass", Applicant: "001226000003"}
 
-// refile sends an applicant away twice. Up to 0.6.0 the engine linked the two cases by itself, across the wards.
+// refile sends an applicant away from both wards. The last opening records the case before it as similar.
 func (g generator) refile() {
-	for _, name := range []string{"westfield/sent-away", "westbank/refiled"} {
+	for _, name := range []string{"westfield/sent-away", "westbank/withdrawn", "westbank/refiled"} {
 		g.openCase(name, "kim", refiling, nil)
 		g.do(name, "kim", "withdraw", nil)
 		g.wait(time.Minute)
@@ -110,7 +110,11 @@ func (in *installation) checkRefiling(t *testing.T) {
 	opened, err := in.eng.As(view.Identity{District: "westbank", Officer: "kim"}).OpenCase(t.Context(), third)
 	must(t, err)
 	in.want.Cases["westbank/third"] = opened.Number
-	in.checkTrail(t, "westbank/third", "westfield/sent-away", "westbank/refiled")
+	if in.hasInferredLinks() {
+		in.checkTrail(t, "westbank/third", "westfield/sent-away", "westbank/refiled")
+	} else {
+		in.checkTrail(t, "westbank/third", "westbank/refiled")
+	}
 
 	opened, err = in.eng.As(view.Identity{District: "westfield", Officer: "kim"}).OpenCase(t.Context(), refiling)
 	must(t, err)
@@ -122,6 +126,10 @@ func (in *installation) checkRefiling(t *testing.T) {
 // checkInferredLinks checks that the links which the release inferred still stand, and that the items by which it
 // inferred them are gone. checkStates compares the due dates of these cases.
 func (in *installation) checkInferredLinks(t *testing.T) {
+	if !in.hasInferredLinks() {
+		return
+	}
+
 	replacement := in.read(t, "replacement")
 	equal(t, "the replacement was recognised", replacement.Recognised, true)
 	equal(t, "its first receipt", replacement.Received, in.read(t, "voided").Received)
