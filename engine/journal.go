@@ -70,7 +70,8 @@ func publicFeedError(err error) error {
 //
 // Each event is delivered at least once, and those of a case in order. After a crash a case may begin
 // again at an earlier event; a repeat has the same Event.ID. Handlers that take more than a few
-// milliseconds run for up to 32 cases at a time, except on a virtual clock.
+// milliseconds run for up to 32 cases at a time, except on a virtual clock. Events of different cases are in no order,
+// even if the cases belong to one application, so key a table that mirrors cases by Event.Case.
 //
 // The handler's result decides what happens next:
 //

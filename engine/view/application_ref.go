@@ -6,7 +6,7 @@ type ApplicationRef struct {
 	District string `json:"district"`
 	// Number is the number of that case, which is on the applicant's receipt.
 	Number string `json:"number"`
-	// Key is the key under which the caller's own system opened it, and is unique only within District. It is omitted
-	// if there is none.
+	// Key is the key under which the caller's own system opened it, and is unique only within District. It names the
+	// application in every district that has held it. It is omitted if there is none.
 	Key string `json:"key,omitempty"`
 }

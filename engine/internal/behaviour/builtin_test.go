@@ -62,9 +62,9 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	if doc, err := alice.Options(ctx, "L-1", engine.Command{Event: engine.Void}); err != nil || doc.Options[0].Refusal.Code != "disabled" {
 		t.Errorf("the form of a command that is off: %+v, %v", doc, err)
 	}
-	late := engine.Opening{Procedure: "licence", Received: "2026-01-05T09:00", Command: engine.Command{Input: map[string]any{engine.KeyReason: "By post"}}}
-	if _, err := alice.OpenCase(ctx, late); RefusalCode(err) != "disabled" {
-		t.Errorf("an earlier receipt is a correction too: %v", err)
+	byPost.ID = "second letter"
+	if _, err := alice.OpenCase(ctx, byPost); err != nil {
+		t.Errorf("an opening with an earlier receipt needs no built-in event: %v", err)
 	}
 	c.CheckAudit()
 	_, err = engine.Open(ctx, engine.Config{Store: s, Builtins: []string{"undo"}})

@@ -126,6 +126,11 @@ func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 		}
 	}
 
+	all, err := collect(an.AllCases(ctx, view.Query{Limit: 1}))
+	if len(all) == 0 || errors.Is(err, errs.ErrCorrupt) != (len(want) > 0) {
+		c.T.Errorf("%s, AllCases: %d cases and the error %v; damaged are %v", when, len(all), err, want)
+	}
+
 	// Its number would tell An, who may read only her own cases, whose name a damaged case has.
 	found, err := an.Cases(ctx, view.Query{Text: "Trần"})
 	isNamed := func(damaged view.DamagedCase) bool { return damaged.Number != "" }

@@ -77,12 +77,19 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, erro
 		scopes = append(scopes, allDistricts)
 	}
 
-	// The first three count as one way, so that a key in the scope's district wins over a number in another.
-	// childrenByNumber comes after them, because it looks for the parent in every district.
-	finders := []caseFinder{
-		firstOf(f.casesByID, f.casesByNumber, f.casesByTypedKey),
-		f.childrenByNumber,
+	// An id, a number and a key count as one way, so that a key in the scope's district wins over a number in another.
+	for _, scope := range scopes {
+		matches, err := f.visibleMatches(ctx, firstOf(f.casesByID, f.casesByNumber, f.casesByKeyIn(scope)), ref, scope)
+		if err != nil {
+			return nil, err
+		}
+		if len(matches) > 0 {
+			return matches, nil
+		}
 	}
+
+	// childrenByNumber comes after them, because it looks for the parent in every district.
+	finders := []caseFinder{f.childrenByNumber}
 	firstPartial := len(finders) // from here on, a finder takes ref as only a part of a number or id
 	finders = append(finders, f.casesByAbbreviation)
 	// casesByPartialID reads every row, which is too costly to offer to officers or programs.
