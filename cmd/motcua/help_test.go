@@ -75,3 +75,19 @@ func TestExamplesAreWellFormed(t *testing.T) {
 		t.Errorf("only %d examples were read", count)
 	}
 }
+
+func TestCaseListHelpShowsEverydayFlagsFirst(t *testing.T) {
+	_, help, _ := runEnglish("", "case", "list", "--help")
+	_, rest, _ := strings.Cut(help, "\nFlags:\n")
+	everyday, _, _ := strings.Cut(rest, "\n\n")
+	if !strings.HasPrefix(strings.TrimSpace(everyday), "--mine") || strings.Count(everyday, "\n") > 15 {
+		t.Errorf("the first flags are not a short list that begins with --mine:\n%s", everyday)
+	}
+
+	for _, next := range []string{"Filter by status:", "--state ", "Filter by date:", "--due-from", "--missed-in", "--sample", "Global flags:"} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, next); !found {
+			t.Fatalf("%q is missing or out of order in:\n%s", next, help)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"regexp"
@@ -8,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
@@ -52,19 +52,20 @@ func describeCommand(page *strings.Builder, heading string, c *cobra.Command) {
 	}
 	fmt.Fprintf(page, "\n%s %s\n\n%s.\n\n```\n%s\n```\n", heading, c.CommandPath(), c.Short, usage)
 	part("Description", markCode(c.Long))
-	var commands, flags strings.Builder
+	var commands strings.Builder
 	for _, sub := range c.Commands() {
 		if name := sub.CommandPath(); sub.IsAvailableCommand() && sub.Name() != "completion" {
 			fmt.Fprintf(&commands, "- [%s](#%s): %s\n", name, strings.ReplaceAll(name, " ", "-"), sub.Short)
 		}
 	}
 	part("Commands", commands.String())
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
+	for _, group := range cli.GroupFlags(c.LocalFlags()) {
+		var flags strings.Builder
+		for _, f := range group.Flags {
 			fmt.Fprintf(&flags, "- `%s`: %s\n", strings.TrimSpace("--"+f.Name+" "+cli.Placeholder(f)), markCode(cli.DescribeFlag(f, "en")))
 		}
-	})
-	part("Flags", flags.String())
+		part(cmp.Or(group.Heading, "Flags"), flags.String())
+	}
 	if c.Example != "" {
 		part("Examples", "```\n"+strings.ReplaceAll(c.Example[2:], "\n  ", "\n")+"\n```")
 	}

@@ -39,6 +39,6 @@
 //
 // # Start-up and monitoring
 //
-// [IsEmpty], [Alerts], [Progress], [UntrustedClock], [MarkAttachments] and [CheckAttachments] take an engine instead of
-// a client, and check no right. They are for the program that hosts the engine.
+// [IsEmpty], [DistrictsFromFiles], [Alerts], [Progress], [UntrustedClock], [MarkAttachments] and [CheckAttachments]
+// take an engine instead of a client, and check no right. They are for the program that hosts the engine.
 package admin

@@ -16,13 +16,50 @@ import (
 // Flags declares the flags of a command. Each method takes a flag as the help shows it, such as "--out FILE", and its
 // description in both languages. The variable's current value is the default. A mistake in a declaration panics.
 type Flags struct {
-	app  *App
-	verb *cobra.Command
-	set  *pflag.FlagSet
+	app     *App
+	verb    *cobra.Command
+	set     *pflag.FlagSet
+	heading string // set by Under
 }
 
 // Flags returns the flags of c.
-func (a *App) Flags(c *cobra.Command) Flags { return Flags{a, c, c.Flags()} }
+func (a *App) Flags(c *cobra.Command) Flags { return Flags{app: a, verb: c, set: c.Flags()} }
+
+// Under returns a copy of f whose flags the help lists under a heading, after the flags that have none. The help of a
+// command with headings lists its flags in the order of their declaration instead of alphabetically.
+func (f Flags) Under(heading i18n.Msg) Flags {
+	f.set.SortFlags = false
+	f.heading = f.app.Say(heading)
+	return f
+}
+
+// headingAnnotation holds the heading under which the help lists a flag.
+const headingAnnotation = "heading"
+
+// FlagGroup is a part of a command's help: the flags under one heading.
+type FlagGroup struct {
+	Heading string // "" for the flags that were declared without one
+	Flags   []*pflag.Flag
+}
+
+// GroupFlags returns the visible flags of a set by heading. The flags without a heading come first.
+func GroupFlags(set *pflag.FlagSet) []FlagGroup {
+	groups := []FlagGroup{{}}
+	set.VisitAll(func(flag *pflag.Flag) {
+		if flag.Hidden {
+			return
+		}
+
+		heading := strings.Join(flag.Annotations[headingAnnotation], "")
+		i := slices.IndexFunc(groups, func(group FlagGroup) bool { return group.Heading == heading })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, FlagGroup{Heading: heading})
+		}
+		groups[i].Flags = append(groups[i].Flags, flag)
+	})
+	return slices.DeleteFunc(groups, func(group FlagGroup) bool { return len(group.Flags) == 0 })
+}
 
 // placeholderAnnotation holds the name of a flag's value, for the help.
 const placeholderAnnotation = "placeholder"
@@ -67,6 +104,7 @@ func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Fla
 	}
 
 	must(f.set.SetAnnotation(name, placeholderAnnotation, []string{placeholder}))
+	must(f.set.SetAnnotation(name, headingAnnotation, []string{f.heading}))
 	return f.set.Lookup(name)
 }
 

@@ -79,14 +79,8 @@ func (a *App) usage(cmd *cobra.Command) string {
 		}
 	}
 
-	if cmd.HasAvailableLocalFlags() {
-		out.Line("\n%s", out.Say("Flags:"))
-		printFlags(out, cmd.LocalFlags())
-	}
-	if cmd.HasAvailableInheritedFlags() {
-		out.Line("\n%s", out.Say("Global flags:"))
-		printFlags(out, cmd.InheritedFlags())
-	}
+	printFlags(out, out.Say("Flags:"), cmd.LocalFlags())
+	printFlags(out, out.Say("Global flags:"), cmd.InheritedFlags())
 
 	if cmd.HasAvailableSubCommands() {
 		out.Line("\n%s", out.Say("Use \"%s [command] --help\" for more information about a command.", cmd.CommandPath()))
@@ -112,22 +106,26 @@ func printSubcommands(out *render.Printer, cmd *cobra.Command) {
 	}
 }
 
-func printFlags(out *render.Printer, set *pflag.FlagSet) {
-	var rows [][]string
-	set.VisitAll(func(flag *pflag.Flag) {
-		if flag.Hidden {
-			return
+// printFlags lists the flags of a set under their headings. title stands above the flags that have no heading.
+func printFlags(out *render.Printer, title string, set *pflag.FlagSet) {
+	for _, group := range GroupFlags(set) {
+		if group.Heading == "" {
+			out.Line("\n%s", title)
+		} else {
+			out.Line("\n%s:", group.Heading)
 		}
 
-		name := "    --" + flag.Name
-		if flag.Shorthand != "" {
-			name = "-" + flag.Shorthand + ", --" + flag.Name
+		var rows [][]string
+		for _, flag := range group.Flags {
+			name := "    --" + flag.Name
+			if flag.Shorthand != "" {
+				name = "-" + flag.Shorthand + ", --" + flag.Name
+			}
+			name += " " + translatePlaceholders(Placeholder(flag)).In(out.Lang)
+			rows = append(rows, []string{strings.TrimRight(name, " "), DescribeFlag(flag, out.Lang)})
 		}
-		name += " " + translatePlaceholders(Placeholder(flag)).In(out.Lang)
-		rows = append(rows, []string{strings.TrimRight(name, " "), DescribeFlag(flag, out.Lang)})
-	})
-
-	out.Table("  ", 2, rows...)
+		out.Table("  ", 2, rows...)
+	}
 }
 
 // DescribeFlag returns the description of a flag for the help, with its default and whether it is required.

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// enabledBuiltins returns the built-in events that --builtins selects. The result is never nil.
+func (s *serve) enabledBuiltins() []string {
+	switch strings.Join(s.builtins, ",") {
+	case "", "all":
+		return engine.AllBuiltins()
+	case "none":
+		return []string{}
+	}
+	return s.builtins
+}
+
+// checkSettings returns the faults of the server's settings, including those of --builtins.
+func (s *serve) checkSettings() []i18n.Text {
+	faults := s.Check()
+	known := engine.AllBuiltins()
+	for _, event := range s.enabledBuiltins() {
+		if !slices.Contains(known, event) {
+			faults = append(faults, i18n.T("--builtins: %q is not a built-in command; write all, none, or a list from: %s",
+				event, strings.Join(known, ", ")))
+		}
+	}
+	return faults
+}
+
+// checkBuiltinsChosen refuses to serve the database of a program that embeds the engine, unless --builtins is given.
+// Such a program may rely on commands being off. The database does not record which are, because a script that opened
+// it with a default Config would then turn them off for the whole office.
+func (s *serve) checkBuiltinsChosen(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
+	if len(s.builtins) > 0 {
+		return nil
+	}
+
+	districts, err := admin.DistrictsFromFiles(ctx, eng)
+	if errors.Is(err, errs.ErrUnavailable) { // one machine that is down must not keep all other districts waiting
+		log.WarnContext(ctx, "cannot check whether a program embeds this database; offering all built-in commands",
+			"error", err)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	if len(districts) > 0 {
+		return cli.BadInput("district %q belongs to a program that embeds motcua, which may keep built-in commands off. Choose those that this server offers: --builtins all, --builtins none, or a list such as --builtins claim,forward. Note that the server never runs the program's InTx functions, so a move made here does not write the program's own rows", districts[0])
+	}
+	return nil
+}
