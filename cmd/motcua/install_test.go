@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -53,7 +54,7 @@ func TestGoInstall(t *testing.T) {
 		clone, err := filepath.Abs(moduleRoot)
 		must(t, err)
 		_, out, err := runWithProxy(t, readGoMod(t), strings.Replace(get, "~/motcua", "'"+clone+"'", 1))
-		if err != nil || !strings.Contains(out, "Highways Inspect the site and decide") {
+		if err != nil || !regexp.MustCompile(`Highways \d{4}-.* \d{4}-.* \[\]`).MatchString(out) {
 			t.Errorf("the first program did not run: %v\n%s", err, out)
 		}
 	})
