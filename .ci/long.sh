@@ -12,7 +12,7 @@
 #   ./test.sh failover the guide for a province on five containers, with a failover, a switchover and a restore; needs root or sudo
 #   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
 #   ./test.sh seals    10,000 rewrites of sealed history instead of 100 (MOTCUA_REWRITES), each attack on PostgreSQL too, and 10,000 changed cells (MOTCUA_CELLS)
-#   ./test.sh rows     the row times of every sample table from every office hour of a year, instead of one in 97
+#   ./test.sh samples  the tests of real annexes, catalogues and event logs, which are not in the repository; name their folder in MOTCUA_SHARED
 #   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
 #   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
 #   ./test.sh release  apidiff against the changelog, and a release for this machine, with its archive, package and image; as root, also the package's installation
@@ -131,10 +131,16 @@ bucket() {
   MOTCUA_TEST_S3=1 run_tests -run Bucket ./adapters/attachmentbucket ./adapters/internal/e2e ./cmd/motcua
 }
 
-rows() {
-  [ -d "${MOTCUA_SHARED:-../shared}/definitions/tables" ] || untested "the sample tables are not in ../shared or MOTCUA_SHARED"
-  say "every sample table from every office hour of a year"
-  MOTCUA_EVERY_HOUR=1 run_tests -run KeepsTheTotal ./adapters/annex
+samples() {
+  local package
+  [ -d "${MOTCUA_SHARED:-}" ] || untested "the real documents: set MOTCUA_SHARED to the folder that has them"
+  MOTCUA_SHARED=$(realpath "$MOTCUA_SHARED") # each test runs in the folder of its package
+  install_browser
+  say "the real documents in $MOTCUA_SHARED"
+  # Each package has a run of its own, so that the run fails if the tests in a browser skip themselves.
+  for package in $(git grep --untracked -l '^func TestSample' -- '*_test.go' | xargs -n 1 dirname | sort -u); do
+    MOTCUA_EVERY_HOUR=1 run_tests -run '^TestSample' "./$package"
+  done
 }
 
 seals() {

@@ -1,5 +1,5 @@
 # The runs of .ci/long.sh that take too long for every change. Each has a job of its own, so that one failure hides no other.
-# rows is missing because the runners lack its sample tables, and bench because their speed varies.
+# samples is missing because the runners lack the real documents, and bench because their speed varies.
 name: long
 
 on:

@@ -1,12 +1,15 @@
 package annex_test
 
 import (
+	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
@@ -15,17 +18,44 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// In every published table whose rows all have times, a case is on time if everybody acts at their last minute, and no
-// step falls due outside office hours. Each table starts at a different share of the office hours of 2026, or with
-// MOTCUA_EVERY_HOUR=1 at all of them.
-func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
-	testenv.NeedFull(t)
-
-	shared := testenv.Shared(t, "definitions/tables")
-	files, _ := filepath.Glob(shared + "/*.csv")
-	if len(files) == 0 {
-		t.Fatalf("no annexes at %s", shared)
+func TestKeepingEveryRowKeepsTheTotal(t *testing.T) {
+	reports := map[string]*annex.Report{}
+	for _, known := range []knownAnnex{communeAnnex, provinceAnnex} {
+		for _, inHours := range []bool{false, true} {
+			layout := randomLayout(0)
+			layout.InHours = inHours
+			reports[fmt.Sprint(known.level, " in ", layout.unit())] = read(t, layout.file(t, layout.print(known)))
+		}
 	}
+
+	// Five of the six procedures have no wait, and each is printed in days and in hours.
+	equal(t, "tables checked", checkRowsKeepTotals(t, reports), 10)
+}
+
+func TestSampleKeepingEveryRowKeepsTheTotal(t *testing.T) {
+	folder := testenv.Shared(t, "definitions/tables")
+	files, _ := filepath.Glob(folder + "/*.csv") // the pattern is valid
+	if len(files) == 0 {
+		t.Fatalf("no annexes at %s", folder)
+	}
+
+	reports := map[string]*annex.Report{}
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		must(t, err)
+		reports[filepath.Base(file)] = read(t, content)
+	}
+	if checkRowsKeepTotals(t, reports) == 0 {
+		t.Error("no table has times in all its rows")
+	}
+}
+
+// checkRowsKeepTotals checks that a case is on time if everybody acts at their last minute, and that no step falls due
+// outside office hours. It leaves out tables with a wait or a row without a time, and returns how many it checked.
+//
+// Cases start at every 97th office hour of 2026, with a different offset for each table. With MOTCUA_EVERY_HOUR=1 they
+// start at every office hour.
+func checkRowsKeepTotals(t *testing.T, reports map[string]*annex.Report) (tables int) {
 	cal, err := procedures.Calendar("vietnam")
 	must(t, err)
 	var hours []time.Time
@@ -34,14 +64,12 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 			hours = append(hours, at)
 		}
 	}
-	stride, tables := 97, 0
+	stride := 97
 	if os.Getenv("MOTCUA_EVERY_HOUR") != "" {
 		stride = 1
 	}
-	for _, file := range files {
-		b, err := os.ReadFile(file)
-		must(t, err)
-		for _, p := range read(t, b).Procedures {
+	for _, name := range slices.Sorted(maps.Keys(reports)) {
+		for _, p := range reports[name].Procedures {
 			m := compile(t, p)
 			takesTheRest := func(s *procedure.State) bool {
 				return len(s.Within.Limits) > 0 && s.Within.Limits[0].Limit.IsRest
@@ -53,15 +81,14 @@ func TestWhoeverKeepsTheirRowKeepsTheTotal(t *testing.T) {
 			office := staffFor(t, m)
 			for i := tables % stride; i < len(hours); i += stride {
 				if problem := actAtTheLastMinute(t, m, cal, office, hours[i]); problem != "" {
-					t.Errorf("%s:%d, received %s: %s", filepath.Base(file), p.Line, cal.Local(hours[i]), problem)
+					t.Errorf("%s:%d, received %s: %s", name, p.Line, cal.Local(hours[i]), problem)
 					break
 				}
 			}
 		}
 	}
-	if t.Logf("%d tables, each from one in %d of %d office hours", tables, stride, len(hours)); tables == 0 {
-		t.Error("no table has times in all its rows")
-	}
+	t.Logf("%d tables, each from one in %d of %d office hours", tables, stride, len(hours))
+	return tables
 }
 
 // staffFor returns a district in which the officers "an" and "binh" have every role of a procedure, except its offices.

@@ -39,7 +39,6 @@ type originalWait struct {
 }
 
 // readOriginal imports the Word annex of a province's 26 land procedures for communes, and returns its right values.
-// Without the files it skips the test.
 func readOriginal(t *testing.T) (*annex.Report, []originalCase) {
 	name := testenv.Shared(t, "definitions/annexes") + "/quang-ninh-295-communes"
 	content, err := os.ReadFile(name + ".docx")
@@ -81,7 +80,20 @@ func answerOriginal(report *annex.Report) {
 	}
 }
 
-func TestTheOriginalAnnexAsksFiveQuestions(t *testing.T) {
+// The tests of the engine, the editor and the whole program import questions.csv in place of a real annex. The only
+// kind of question that it lacks here, [annex.DoubtAmends], needs a catalogue.
+func TestInventedAnnexAsksEachKindOfQuestion(t *testing.T) {
+	content, err := os.ReadFile("testdata/questions.csv")
+	must(t, err)
+	report := read(t, content)
+
+	const want = "actor [6]; column [4 13 22]; decides [27]; row [16]; sum [20]; time [15]; wait [24]"
+	equal(t, "the questions", questions(report), want)
+	equal(t, "procedures withheld", report.Withheld(), 3)
+	equal(t, "parts left out", len(report.LeftOut), 0)
+}
+
+func TestSampleAnnexAsksFiveQuestions(t *testing.T) {
 	report, _ := readOriginal(t)
 
 	// They are about the division and its head, a step that names nobody, the second column of times, and case 11,
@@ -92,7 +104,7 @@ func TestTheOriginalAnnexAsksFiveQuestions(t *testing.T) {
 	equal(t, "the decision", report.Decision, "295/QĐ-VP.UBND.KSTT ngày 10/07/2026")
 }
 
-func TestTheOriginalAnnexIsReadRight(t *testing.T) {
+func TestSampleAnnexIsReadRight(t *testing.T) {
 	guessed, cases := readOriginal(t)
 	answerOriginal(guessed)
 	answered := readAgain(t, guessed)
@@ -153,9 +165,7 @@ func factsOf(report *annex.Report, p annex.Procedure) originalCase {
 }
 
 // Each case is damaged in an annex of its own, because importing all 26 for every step would take minutes.
-func TestALostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
-	testenv.NeedFull(t)
-
+func TestSampleLostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
 	report, _ := readOriginal(t)
 	const beginning = "THỦ TỤC CẤP XÃ\nSTT\tTT\tCông việc\tBộ phận xử lý\tThời gian\n"
 

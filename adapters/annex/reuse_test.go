@@ -163,38 +163,30 @@ const (
 )
 
 func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
-	input := testenv.Shared(t, "domain/faults/0.3.0/annex/correction-is-forgotten") + "/"
-	annex, err := os.ReadFile(input + "annex.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
-	amended, err := os.ReadFile(input + "amended.csv")
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	r := newRegistry(t)
-	first := r.read(string(annex))
+	annex := r.changed(goats, "Lãnh đạo Phòng Kinh tế", "Đầu mối chăn nuôi")
+	annex = r.changed(annex, goatsSign, "Hộ nuôi lùa dê về chuồng;;;\n"+goatsSign)
+	first := r.read(annex)
 	r.wantDoubts(first, "actor row")
 	r.row(first, "Đầu mối").takeRole(Row{At: commune, Owner: "officer@kinh_te", IsChecked: true})
-	wait := r.row(first, "Chủ nuôi")
+	wait := r.row(first, "Hộ nuôi")
 	wait.Kind = KindWait
 	wait.takeRole(Row{Owner: "applicant", IsChecked: true})
 	r.publish(first)
-	r.wantNoChange(string(annex))
+	r.wantNoChange(annex)
 
-	next := r.read(string(amended))
+	// The amendment moves the table down by a line, and shortens the count by a day.
+	amended := r.changed(annex, goatsTitle, "(Thay cho phụ lục cũ)\n"+goatsTitle, "3 ngày", "2 ngày", "6 ngày", "5 ngày")
+	next := r.read(amended)
 	r.wantDoubts(next, "")
 	p := next.Procedures[0]
-	const want = "one_stop officer@kinh_te applicant officer@kinh_te signer"
+	const want = "one_stop officer@kinh_te officer@kinh_te applicant signer"
 	if whoActs(p) != want || !strings.HasPrefix(*p.Total, "5 ") || p.Amends != 1 || p.IsUnchanged {
 		t.Errorf("%s in %s, amends %d:\n%s", whoActs(p), *p.Total, p.Amends, p.Text)
 	}
 }
 
-func TestTheCommuneAnnexIsAnsweredOnce(t *testing.T) {
-	testenv.NeedFull(t)
-
+func TestSampleAnnexIsAnsweredOnce(t *testing.T) {
 	annex, err := os.ReadFile(testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"))
 	if err != nil {
 		t.Fatal(err)

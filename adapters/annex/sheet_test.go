@@ -73,7 +73,7 @@ func FuzzCatalogueSheet(f *testing.F) {
 	f.Fuzz(func(t *testing.T, rows string) { checkSheet(t, []byte(listHeading+rows)) })
 }
 
-func TestTheNationalRecordsGive82Procedures(t *testing.T) {
+func TestSampleCatalogueGives82Procedures(t *testing.T) {
 	content, err := os.ReadFile(testenv.Shared(t, "definitions/province/catalogue.csv"))
 	must(t, err)
 	if report := checkSheet(t, content); len(report.Procedures) != 82 || len(report.LeftOut) != 218 {

@@ -64,9 +64,7 @@ func tidiedAnnexes(t testing.TB) []string {
 	return files
 }
 
-func TestTidiedTables(t *testing.T) {
-	testenv.NeedFull(t)
-
+func TestSampleTidiedTablesAreReadRight(t *testing.T) {
 	files := tidiedAnnexes(t)
 	if len(files) == 0 {
 		t.Fatal("the real samples have no tidied tables")

@@ -157,10 +157,8 @@ func sharedLog(t testing.TB, name string) []byte {
 }
 
 // Every figure of the public logs, in every perspective, agrees with the second
-// computation. The largest log would only add time; TestKnownFigures covers it.
-func TestRealLogsAgree(t *testing.T) {
-	testenv.NeedFull(t)
-
+// computation. The largest log would only add time; TestSampleLogsGiveKnownFigures covers it.
+func TestSampleLogsAgree(t *testing.T) {
 	for file, units := range map[string][]string{
 		"wabo_receipt.xes.gz":             {"org:group", "org:resource", "concept:name"},
 		"bpic2013_closed_problems.xes.gz": {"organization involved", "org:group", "org:role", "org:resource", "product", "impact"},
@@ -189,7 +187,7 @@ func TestRealLogsAgree(t *testing.T) {
 }
 
 // The numbers below were counted by others, see the README beside the logs.
-func TestKnownFigures(t *testing.T) {
+func TestSampleLogsGiveKnownFigures(t *testing.T) {
 	for _, c := range []struct {
 		file, unit, missing string
 		want                [5]float64

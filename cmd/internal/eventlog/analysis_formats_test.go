@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/motcua/motcua/cmd/internal/eventlog"
 )
 
 // asCSV writes a log with its cases scattered: the first events of all cases,
@@ -62,23 +64,35 @@ func asOCEL(t *testing.T, log nLog, unit string) *bytes.Buffer {
 	return bytes.NewBuffer(b)
 }
 
-// The same log has the same figures in every format.
 func TestFormatsAgree(t *testing.T) {
+	var xes bytes.Buffer
+	if err := eventlog.GenerateXES(&xes, 40, 12); err != nil {
+		t.Fatal(err)
+	}
+	checkFormatsAgree(t, xes.Bytes(), "generated.xes", "org:group")
+}
+
+func TestSampleFormatsAgree(t *testing.T) {
 	for file, unit := range map[string]string{"wabo_receipt.xes.gz": "org:group", "running_example.xes": "org:resource"} {
-		b := sharedLog(t, file)
-		o := nOptions{missing: "own", units: []string{unit}}
-		want := analyse(t, bytes.NewReader(b), file, o)
-		log, err := naiveRead(bytes.NewReader(b), strings.HasSuffix(file, ".gz"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := analyse(t, asCSV(log, []string{"concept:name", "time:timestamp", unit}), "x.csv", o)
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("%s as CSV: %s", file, diff)
-		}
-		o.objects = "case"
-		if diff := cmp.Diff(want, analyse(t, asOCEL(t, log, unit), "x.json", o)); diff != "" {
-			t.Errorf("%s as OCEL: %s", file, diff)
-		}
+		checkFormatsAgree(t, sharedLog(t, file), file, unit)
+	}
+}
+
+// checkFormatsAgree checks that an XES log has the same figures after it is converted to CSV and to OCEL.
+func checkFormatsAgree(t *testing.T, xes []byte, file, unit string) {
+	o := nOptions{missing: "own", units: []string{unit}}
+	want := analyse(t, bytes.NewReader(xes), file, o)
+	log, err := naiveRead(bytes.NewReader(xes), strings.HasSuffix(file, ".gz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	got := analyse(t, asCSV(log, []string{"concept:name", "time:timestamp", unit}), "x.csv", o)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("%s as CSV: %s", file, diff)
+	}
+	o.objects = "case"
+	if diff := cmp.Diff(want, analyse(t, asOCEL(t, log, unit), "x.json", o)); diff != "" {
+		t.Errorf("%s as OCEL: %s", file, diff)
 	}
 }

@@ -2,21 +2,22 @@ package eventlog
 
 import (
 	"bytes"
-	"io"
+	"compress/gzip"
+	"errors"
 	"testing"
 )
 
-// BenchmarkRead reports events a second over a real log, decompression
-// included.
+// BenchmarkRead reports how many events of a generated log are read in a second, including decompression.
 func BenchmarkRead(b *testing.B) {
-	file, err := io.ReadAll(sharedLog(b, "wabo_receipt.xes.gz"))
-	if err != nil {
+	var file bytes.Buffer
+	compressor := gzip.NewWriter(&file)
+	if err := errors.Join(GenerateXES(compressor, 1500, 6), compressor.Close()); err != nil {
 		b.Fatal(err)
 	}
 	b.ReportAllocs()
 	events := 0
 	for b.Loop() {
-		for trace, err := range newXESReader(bytes.NewReader(file), Options{}).Traces() {
+		for trace, err := range newXESReader(bytes.NewReader(file.Bytes()), Options{}).Traces() {
 			if err != nil {
 				b.Fatal(err)
 			}

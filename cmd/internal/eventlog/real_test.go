@@ -47,7 +47,7 @@ func (n *counts) add(units []string) {
 	}
 }
 
-func TestRealLogs(t *testing.T) {
+func TestSampleLogsHaveKnownCounts(t *testing.T) {
 	for _, c := range []struct {
 		file                      string
 		cases, events, activities int
@@ -96,7 +96,7 @@ func TestRealLogs(t *testing.T) {
 	}
 }
 
-func TestRealCaseAttributes(t *testing.T) {
+func TestSampleLogHasCaseAttributes(t *testing.T) {
 	ended, weeks := 0, map[int]int{}
 	for trace, err := range newXESReader(sharedLog(t, "wabo_receipt.xes.gz"), Options{}).Traces() {
 		if err != nil {

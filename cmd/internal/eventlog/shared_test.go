@@ -7,8 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// sharedLog opens one of the public logs that are too large to keep here. Set
-// MOTCUA_SHARED to the folder that has them; without it the test is skipped.
+// sharedLog opens one of the public logs, which are too large to keep in the repository.
 func sharedLog(t testing.TB, name string) *os.File {
 	t.Helper()
 	f, err := os.Open(testenv.Shared(t, "logs/"+name))

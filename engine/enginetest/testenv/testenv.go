@@ -1,5 +1,5 @@
-// Package testenv tells motcua's own tests which run they are part of, and finds what they need on the machine. It is
-// public only because the tests of every top-level folder use it.
+// Package testenv tells motcua's own tests which run they are part of, finds what they need on the machine, and puts a
+// deadline on their waits. It is public only because the tests of every top-level folder use it.
 //
 // The everyday run is "go test ./...", and needs only Go. The build tag "full", which "./test.sh all" sets, adds the
 // tests that need a server, a browser, another program or much time.
@@ -54,22 +54,25 @@ func Root(t testing.TB) string {
 	}
 }
 
-// Shared returns the path of a file or folder among the real samples, such as "definitions/annexes". They are kept
-// outside the repository: in the folder "shared" beside it, or at the absolute path in MOTCUA_SHARED. Shared skips the
-// test if that folder or the sample is missing.
+// Shared returns the path of a real document or of a folder of them, such as "definitions/annexes". Real documents are
+// kept outside the repository, in the folder whose absolute path is in MOTCUA_SHARED. Shared skips the test if that
+// variable is not set, and fails the test if the document is missing.
+//
+// The test's name must begin with TestSample, because "./test.sh samples" selects the tests by that prefix.
 func Shared(t testing.TB, name string) string {
 	t.Helper()
+	if !strings.HasPrefix(t.Name(), "TestSample") {
+		t.Fatalf("%s reads a real document, so its name must begin with TestSample", t.Name())
+	}
+
 	folder := os.Getenv("MOTCUA_SHARED")
 	if folder == "" {
-		folder = filepath.Join(Root(t), "..", "shared")
-	}
-	if _, err := os.Stat(folder); err != nil {
-		t.Skip("the real samples are missing: put them in ../shared, or name their folder in MOTCUA_SHARED")
+		t.Skip("reads real documents; run ./test.sh samples with their folder in MOTCUA_SHARED")
 	}
 
 	path := filepath.Join(folder, name)
 	if _, err := os.Stat(path); err != nil {
-		t.Skipf("the real sample %s is missing", name)
+		t.Fatalf("cannot find a real document in MOTCUA_SHARED: %v", err)
 	}
 	return path
 }

@@ -1,6 +1,8 @@
 package testenv
 
 import (
+	"cmp"
+	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -10,24 +12,35 @@ import (
 	"testing"
 )
 
-// skipRecorder notes a skip, and lets the test go on.
-type skipRecorder struct {
+// fakeTest records the first skip or failure of a test, and lets the test go on.
+type fakeTest struct {
 	testing.TB
-	isSkipped bool
+	name    string
+	outcome string
 }
 
-func (r *skipRecorder) Skip(...any)          { r.isSkipped = true }
-func (r *skipRecorder) Skipf(string, ...any) { r.isSkipped = true }
+func (f *fakeTest) Name() string { return f.name }
 
-func TestOnlyAMissingSampleSkips(t *testing.T) {
-	t.Setenv("MOTCUA_SHARED", Root(t))
+func (f *fakeTest) Skip(args ...any) { f.outcome = cmp.Or(f.outcome, "skip: "+fmt.Sprint(args...)) }
+
+func (f *fakeTest) Fatalf(format string, args ...any) {
+	f.outcome = cmp.Or(f.outcome, "fail: "+fmt.Sprintf(format, args...))
+}
+
+func TestSharedSkipsOnlyWithoutItsVariable(t *testing.T) {
 	t.Chdir(t.TempDir())
 
-	for name, isMissing := range map[string]bool{"go.mod": false, "nothing.csv": true} {
-		recorder := &skipRecorder{TB: t}
-		got, want := Shared(recorder, name), filepath.Join(Root(t), name)
-		if got != want || recorder.isSkipped != isMissing {
-			t.Errorf("Shared(%q) = %q, skipped: %t; want %q, skipped: %t", name, got, recorder.isSkipped, want, isMissing)
+	for _, c := range []struct{ test, folder, document, want string }{
+		{"TestSampleA", Root(t), "go.mod", `^$`},
+		{"TestSampleA", Root(t), "nothing.csv", `^fail: .*nothing\.csv`},
+		{"TestSampleA", "", "go.mod", `^skip: .*\./test\.sh samples`},
+		{"TestA", "", "go.mod", `^fail: .*must begin with TestSample`},
+	} {
+		t.Setenv("MOTCUA_SHARED", c.folder)
+		fake := &fakeTest{TB: t, name: c.test}
+		got := Shared(fake, c.document)
+		if got != filepath.Join(c.folder, c.document) || !regexp.MustCompile(c.want).MatchString(fake.outcome) {
+			t.Errorf("%+v: got the path %q and the outcome %q", c, got, fake.outcome)
 		}
 	}
 }

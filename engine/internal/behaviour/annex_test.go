@@ -14,16 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// readCommuneAnnex imports a province's annex for communes, as proposed. It skips the test if the file is absent.
-func readCommuneAnnex(t *testing.T) *annex.Report {
-	content, err := os.ReadFile(testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"))
-	Must(t, err)
-
-	report, err := annex.Read(t.Context(), content, annex.Options{Accept: true})
-	Must(t, err)
-	return report
-}
-
 // printedRows returns the rows of an imported procedure before its hand-over. The times of its steps are those that the
 // annex prints for a class, and not those that the import has written.
 func printedRows(t *testing.T, report *annex.Report, imported annex.Procedure, class string) (rows []publishedRow) {
@@ -49,22 +39,31 @@ func printedRows(t *testing.T, report *annex.Report, imported annex.Procedure, c
 	return rows
 }
 
-func TestNobodyWhoKeepsTheirRowOfAnImportedAnnexIsBlamed(t *testing.T) {
-	report := readCommuneAnnex(t)
-	if len(report.Procedures) != 26 {
-		t.Fatalf("%d procedures, want 26", len(report.Procedures))
+func TestKeepingEveryRowOfAnAnnexBlamesNobody(t *testing.T) {
+	// In the second procedure, at line 12, the rows for remote communes take 1 + 7 + 1 + 1 days of a total of 7.
+	checkAnnexBlamesNobody(t, testenv.Root(t)+"/adapters/annex/testdata/questions.csv", 3, 12)
+}
+
+func TestSampleKeepingEveryRowOfAnAnnexBlamesNobody(t *testing.T) {
+	// In the procedure at line 264, the rows for remote communes take 20 days of a total of 15.
+	checkAnnexBlamesNobody(t, testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"), 26, 264)
+}
+
+// checkAnnexBlamesNobody imports an annex as proposed, and runs cases of each procedure in which every row takes its
+// whole time. Only a remote case of the procedure at overfullLine may be late, because its rows exceed its total.
+func checkAnnexBlamesNobody(t *testing.T, file string, wantProcedures, overfullLine int) {
+	content, err := os.ReadFile(file)
+	Must(t, err)
+	report, err := annex.Read(t.Context(), content, annex.Options{Accept: true})
+	Must(t, err)
+	if len(report.Procedures) != wantProcedures {
+		t.Fatalf("%d procedures, want %d", len(report.Procedures), wantProcedures)
 	}
 
-	sample := report.Procedures
-	if !testenv.Full {
-		sample = sample[:2]
-	}
-
-	for _, imported := range sample {
+	for _, imported := range report.Procedures {
 		for _, run := range runsOfImported(imported) {
 			t.Run(fmt.Sprintf("line=%d/class=%s/bound=%t", imported.Line, run.class, run.isBound), func(t *testing.T) {
-				// The annex itself gives these rows 20 days of a total of 15, and the import asks about that.
-				exceedsTotal := imported.Line == 264 && run.class == "remote"
+				exceedsTotal := imported.Line == overfullLine && run.class == "remote"
 
 				for _, doc := range run.drive(t, printedRows(t, report, imported, run.class)) {
 					if isLate := doc.Account.LateSeconds > 0; isLate != exceedsTotal {

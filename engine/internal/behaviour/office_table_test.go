@@ -18,14 +18,82 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// landTables are two tables of a province's decision on land, with the level of the district that runs each.
-var landTables = []struct{ name, level string }{{"revoke-certificate", "commune"}, {"lost-certificate", "province"}}
+// orchardTable is a commune's procedure with two other offices, a posting and a wait for the applicant. Its rows add up
+// to its totals: 12 days, and 16 in a remote commune.
+const orchardTable = `language: 1
+procedure: orchard
+version: 1
+level: commune
+title: Cho thuê đất đồi làm vườn quả
+legal: {decision: 58/QĐ-UBND ngày 02/01/2026}
+follows: one-stop-3
+classes: {remote: Miền núi}
+within: 12 ngày làm việc
+within_in: {remote: 16 ngày làm việc}
+roles: {survey_office: Trung tâm Đo đạc, tax: Cơ quan thuế}
+documents: {application: Đơn xin thuê}
+needs: [application]
+steps:
+  receive: {owner: one_stop, within: "0,5 ngày", duty: Nhận đơn}
+  inspect: {owner: officer@kinh_te, within: 2 ngày, within_in: {remote: 4 ngày}, duty: Xem khu đồi}
+  survey: {at: survey_office, owner: officer, within: 3 ngày, within_in: {remote: "4,5 ngày"}, duty: Đo khu đồi}
+  approve_map: {at: survey_office, owner: head, within: "0,5 ngày", duty: Duyệt bản vẽ}
+  announce: {owner: signer, within: 1 ngày, duty: Ký thông báo}
+  posting: {waits_for: date, within: 10 ngày, duty: Niêm yết bản vẽ}
+  draft: {owner: officer@kinh_te, within: "1,5 ngày", within_in: {remote: 2 ngày}, duty: Soạn hợp đồng}
+  assess: {at: tax, within: 2 ngày, duty: Tính tiền thuê}
+  pay: {waits_for: applicant, duty: Nộp tiền thuê}
+  take_receipt: {owner: one_stop, within: "0,25 ngày", duty: Nhận biên lai}
+  sign: {owner: signer, within: 1 ngày, decides: true, duty: Ký hợp đồng}
+  seal: {owner: clerk, within: "0,25 ngày", duty: Đóng dấu}
+`
 
-// readLandTable returns the text of one of landTables. It skips the test if the file is absent.
-func readLandTable(t *testing.T, name string) string {
-	text, err := os.ReadFile(testenv.Shared(t, "domain/faults/0.3.0/across/"+name+"/"+name+".yaml"))
-	Must(t, err)
-	return string(text)
+// ferryTable is a province's procedure that goes to a commune before and after a posting. Its rows add up to its
+// totals: 8 days, and 12 if that commune is remote.
+const ferryTable = `language: 1
+procedure: ferry
+version: 1
+level: province
+title: Cho phép mở bến đò
+legal: {decision: 58/QĐ-UBND ngày 02/01/2026}
+follows: one-stop-3
+classes: {remote: Miền núi}
+within: 8 ngày làm việc
+within_in: {remote: 12 ngày làm việc}
+documents: {application: Đơn xin mở bến}
+data:
+  place: {type: district, title: Xã nơi có bến}
+needs: [application, place]
+steps:
+  receive: {owner: one_stop, within: "0,5 ngày", duty: Nhận đơn}
+  examine: {owner: officer@dat_dai, within: 2 ngày, within_in: {remote: 3 ngày}, duty: Đối chiếu quy hoạch}
+  visit: {at: place, owner: officer@kinh_te, within: 1 ngày, within_in: {remote: "2,5 ngày"}, duty: Xem bờ sông}
+  announce: {at: place, owner: signer, within: "0,5 ngày", duty: Ký thông báo}
+  posting: {waits_for: date, within: 7 ngày, duty: Niêm yết vị trí bến}
+  report: {at: place, owner: officer@kinh_te, within: 1 ngày, within_in: {remote: "1,5 ngày"}, duty: Gửi ý kiến của dân}
+  draft: {owner: officer@dat_dai, within: "1,5 ngày", duty: Soạn giấy phép}
+  sign: {owner: head@dat_dai, within: 1 ngày, within_in: {remote: 2 ngày}, decides: true, duty: Ký giấy phép}
+  seal: {owner: clerk, within: "0,5 ngày", duty: Đóng dấu}
+`
+
+// inventedTables returns [orchardTable] and, in the full run, [ferryTable].
+func inventedTables() []tableRun {
+	tables := []tableRun{{name: "orchard", level: "commune", table: orchardTable}}
+	if testenv.Full {
+		tables = append(tables, tableRun{name: "ferry", level: "province", table: ferryTable})
+	}
+	return tables
+}
+
+// sampleTables returns two tables that were transcribed from a province's decision on land.
+func sampleTables(t *testing.T) []tableRun {
+	tables := []tableRun{{name: "revoke-certificate", level: "commune"}, {name: "lost-certificate", level: "province"}}
+	for i, run := range tables {
+		text, err := os.ReadFile(testenv.Shared(t, "domain/faults/0.3.0/across/"+run.name+"/"+run.name+".yaml"))
+		Must(t, err)
+		tables[i].table = string(text)
+	}
+	return tables
 }
 
 // publishedRow is a row of a table, with its time in one column.
@@ -139,8 +207,8 @@ func (run tableRun) open(c *City, rows []publishedRow) (id string) {
 	return opened.Case
 }
 
-// drive takes a case to its result, with each row ended at the last instant of its time. It returns the case, followed
-// by its requests.
+// drive takes a case to its end, with each row ended at the last instant of its time. It returns the case as it was
+// before the result was handed over, followed by its requests.
 func (run tableRun) drive(t *testing.T, rows []publishedRow) []view.CaseDetail {
 	c := emptyCity(t)
 	id := run.open(c, rows)
@@ -181,59 +249,73 @@ func (run tableRun) drive(t *testing.T, rows []publishedRow) []view.CaseDetail {
 	for _, request := range doc.Children {
 		all = append(all, c.CaseOf(request.District, request.ID))
 	}
+
+	moveIn(c, "home", id, "give_result", "mai")
+	if state := c.CaseOf("home", id).State; state != "done" {
+		t.Fatalf("after the hand-over the case is in %s", state)
+	}
 	return all
 }
 
-// forEachTableRun calls test for both land tables, in each class, with the other offices bound and unbound.
-func forEachTableRun(t *testing.T, test func(t *testing.T, run tableRun, rows []publishedRow)) {
-	tables := landTables
-	if !testenv.Full {
-		tables = tables[:1]
-	}
-
-	for _, table := range tables {
-		text := readLandTable(t, table.name)
+// forEachTableRun calls check for each table, in each class, with the other offices bound and unbound.
+func forEachTableRun(t *testing.T, tables []tableRun, check func(t *testing.T, run tableRun, rows []publishedRow)) {
+	for _, run := range tables {
 		for _, class := range []string{"", "remote"} {
 			for _, isBound := range []bool{true, false} {
-				t.Run(fmt.Sprintf("%s/class=%s/bound=%t", table.name, class, isBound), func(t *testing.T) {
-					run := tableRun{name: table.name, level: table.level, table: text, class: class, isBound: isBound}
-					test(t, run, publishedRows(t, text, class))
+				run.class = class
+				run.isBound = isBound
+				t.Run(fmt.Sprintf("%s/class=%s/bound=%t", run.name, class, isBound), func(t *testing.T) {
+					check(t, run, publishedRows(t, run.table, class))
 				})
 			}
 		}
 	}
 }
 
-func TestNobodyWhoKeepsTheirRowOfALandTableIsBlamed(t *testing.T) {
-	forEachTableRun(t, func(t *testing.T, run tableRun, rows []publishedRow) {
-		for _, doc := range run.drive(t, rows) {
-			for _, found := range doc.Findings {
-				t.Errorf("%s has the finding %s: %s", doc.Number, found.Indicator, found.Message)
-			}
-			if doc.Account.LateSeconds > 0 || len(doc.Account.Shares) > 0 {
-				t.Errorf("%s is late: %q", doc.Number, doc.Account.Notes)
-			}
-		}
-	})
+func TestKeepingEveryRowOfATableBlamesNobody(t *testing.T) {
+	forEachTableRun(t, inventedTables(), checkNobodyIsBlamed)
 }
 
-// The first row at another office takes five days too long, and everybody else keeps their row.
-func TestOnlyTheOfficeThatOverrunsItsRowOfALandTableHasAShare(t *testing.T) {
-	forEachTableRun(t, func(t *testing.T, run tableRun, rows []publishedRow) {
-		slow := &rows[slices.IndexFunc(rows, func(row publishedRow) bool { return row.at != "" })]
-		slow.days += 5
+func TestSampleKeepingEveryRowOfATableBlamesNobody(t *testing.T) {
+	forEachTableRun(t, sampleTables(t), checkNobodyIsBlamed)
+}
 
-		account := run.drive(t, rows)[0].Account
-		if len(account.Shares) != 1 {
-			t.Fatalf("%d shares: %q", len(account.Shares), account.Notes)
+// checkNobodyIsBlamed lets every row take its whole time, and expects no finding and no lateness.
+func checkNobodyIsBlamed(t *testing.T, run tableRun, rows []publishedRow) {
+	for _, doc := range run.drive(t, rows) {
+		for _, found := range doc.Findings {
+			t.Errorf("%s has the finding %s: %s", doc.Number, found.Indicator, found.Message)
 		}
-		share := account.Shares[0]
-		isOffices := share.Party.Agency != nil
-		if run.isBound {
-			isOffices = Deref(share.Party.District) == districtOfOffice(slow.at)
+		if doc.Account.LateSeconds > 0 || len(doc.Account.Shares) > 0 {
+			t.Errorf("%s is late: %q", doc.Number, doc.Account.Notes)
 		}
-		if !isOffices || share.Seconds != 5*8*60*60 {
-			t.Errorf("%s has a share of %d seconds: %q", share.Party.Title, share.Seconds, account.Notes)
-		}
-	})
+	}
+}
+
+func TestOnlyTheOfficeThatOverrunsItsRowHasAShare(t *testing.T) {
+	forEachTableRun(t, inventedTables(), checkOnlySlowOfficeHasShare)
+}
+
+func TestSampleOnlyTheOfficeThatOverrunsItsRowHasAShare(t *testing.T) {
+	forEachTableRun(t, sampleTables(t), checkOnlySlowOfficeHasShare)
+}
+
+// checkOnlySlowOfficeHasShare lets the first row at another office take five days too long, while everybody else keeps
+// their row. That office must get the only share of the lateness.
+func checkOnlySlowOfficeHasShare(t *testing.T, run tableRun, rows []publishedRow) {
+	slow := &rows[slices.IndexFunc(rows, func(row publishedRow) bool { return row.at != "" })]
+	slow.days += 5
+
+	account := run.drive(t, rows)[0].Account
+	if len(account.Shares) != 1 {
+		t.Fatalf("%d shares: %q", len(account.Shares), account.Notes)
+	}
+	share := account.Shares[0]
+	isOffices := share.Party.Agency != nil
+	if run.isBound {
+		isOffices = Deref(share.Party.District) == districtOfOffice(slow.at)
+	}
+	if !isOffices || share.Seconds != 5*8*60*60 {
+		t.Errorf("%s has a share of %d seconds: %q", share.Party.Title, share.Seconds, account.Notes)
+	}
 }

@@ -377,34 +377,66 @@ func TestALongAnnexFitsTheForm(t *testing.T) {
 	p.expect(p.pressAnnex("an", page, "open", "2400"), http.StatusOK, "Đã đọc 20 thủ tục", `name="kind.2400"`)
 }
 
-func TestAnOriginalAnnexIsAnsweredInTheBrowser(t *testing.T) {
-	original := testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx")
+func TestAnnexIsAnsweredInTheBrowser(t *testing.T) {
+	// The questions about the column and the actor are the only ones of the first procedure. The second procedure has
+	// three more, and the third has two.
+	answerAnnexInBrowser(t, annexAnswers{
+		file:       testenv.Root(t) + "/adapters/annex/testdata/questions.csv",
+		procedures: 3,
+		questions:  7,
+		roles:      []string{"Chuyên viên Kinh tế"},
+		withheld:   2,
+	})
+}
+
+func TestSampleAnnexIsAnsweredInTheBrowser(t *testing.T) {
+	answerAnnexInBrowser(t, annexAnswers{
+		file:       testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"),
+		procedures: 26,
+		questions:  5,
+		roles:      []string{"Chuyên viên Kinh tế", "Lãnh đạo phòng Kinh tế"},
+		withheld:   2,
+	})
+}
+
+// annexAnswers describes an annex whose first question is about its second column of times, and whose next questions
+// are about actors.
+type annexAnswers struct {
+	file                  string
+	procedures, questions int
+	roles                 []string // the answers to the questions about actors
+	withheld              int      // procedures that still have a question after those answers
+}
+
+// answerAnnexInBrowser uploads an annex, answers its first questions, and publishes the procedures that are then ready.
+func answerAnnexInBrowser(t *testing.T, c annexAnswers) {
 	user := jurist
 	b, site := newProvinceWithBodies(t, 3).browse(&user)
 	b.Scripts(false)
 	b.Open(site + annexURL + "?lang=en")
-	b.Upload("Or choose a file", original)
+	b.Upload("Or choose a file", c.file)
 	b.Submit("Read the tables")
-	b.Expect("26 procedures read, 5 questions left")
+	b.Expect(fmt.Sprintf("%d procedures read, %d questions left", c.procedures, c.questions))
 	b.Inspect("annex-questions-en")
 
 	b.Open(site + annexURL + "?lang=vi")
-	b.Upload("Hoặc chọn tệp", original)
+	b.Upload("Hoặc chọn tệp", c.file)
 	b.Submit("Đọc bảng")
 	b.Submit("Xác nhận") // the column
-	for _, role := range []string{"Chuyên viên Kinh tế", "Lãnh đạo phòng Kinh tế"} {
+	for _, role := range c.roles {
 		b.Type("Vai trò", role)
 		b.Submit("Xác nhận")
 	}
-	b.Expect("còn 2 câu hỏi", "24 thủ tục đã sẵn sàng")
+	b.Expect(fmt.Sprintf("còn %d câu hỏi", c.questions-1-len(c.roles)))
+	b.Expect(fmt.Sprintf("%d thủ tục đã sẵn sàng", c.procedures-c.withheld))
 	b.Inspect("annex-questions-vi")
 
 	b.Submit("Người thực hiện")
 	b.Inspect("annex-actors")
-	b.Submit("Thủ tục 26")
+	b.Submit(fmt.Sprint("Thủ tục ", c.procedures))
 	b.Inspect("annex-procedures")
 	b.Submit("Xem trước việc áp dụng")
 	b.Inspect("annex-preview")
 	b.Submit("Công bố và áp dụng")
-	b.Expect("Đã ghi cho 3 địa phương", "vì còn câu hỏi: 2 thủ tục")
+	b.Expect("Đã ghi cho 3 địa phương", fmt.Sprintf("vì còn câu hỏi: %d thủ tục", c.withheld))
 }
