@@ -2,6 +2,7 @@ package httpapi_test
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/httpapi/internal/wire"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
@@ -27,10 +29,12 @@ type feed struct {
 	lines *bufio.Scanner
 }
 
-// follow opens a feed after a position, like a browser that reconnects.
+// follow opens a feed after a position, like a browser that reconnects. Reading the feed fails after two minutes.
 func (w *fixture) follow(t testing.TB, url, who, last string) feed {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url+"/api/v1/feed", http.NoBody)
+	ctx, cancel := context.WithTimeoutCause(t.Context(), 2*time.Minute, errors.New("timed out waiting for the feed"))
+	t.Cleanup(cancel)
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/api/v1/feed", http.NoBody)
 	check(t, err)
 	r.Header.Set("Authorization", "Bearer "+w.tokens[who])
 	r.Header.Set("Last-Event-ID", last)
@@ -110,19 +114,15 @@ func TestFeedsHaveAQuota(t *testing.T) {
 	w.follow(t, server.URL, "xa-b/an", "0")
 
 	server.CloseClientConnections()
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+	testenv.WaitUntil(t, "the closed feeds to leave the quota", func() bool {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"/api/v1/feed", http.NoBody)
 		check(t, err)
 		r.Header.Set("Authorization", "Bearer "+w.tokens["xa-a/an"])
 		a, err := http.DefaultClient.Do(r)
 		check(t, err)
-		if check(t, a.Body.Close()); a.StatusCode == http.StatusOK {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("closed feeds still count")
-		}
-	}
+		check(t, a.Body.Close())
+		return a.StatusCode == http.StatusOK
+	})
 }
 
 // A revoked token receives no more events, and cannot have created another token.
@@ -146,6 +146,7 @@ func TestARevokedTokenIsWorthNothing(t *testing.T) {
 	for followed.lines.Scan() {
 		t.Errorf("it hears %q", followed.lines.Text())
 	}
+	check(t, followed.lines.Err())
 }
 
 // BenchmarkFeeds measures how long a new case takes to reach 2,000 subscribers, and the

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // Requests for the public pages hang until there is room for no more. Staff and portals do not notice.
@@ -47,7 +48,7 @@ func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
 	occupy := func(network, requests int) {
 		for host := range requests {
 			flood.Go(func() { status(fmt.Sprintf("2001:db8:%d::%d", network, host), "/public/hang", "") })
-			<-arrived
+			testenv.Receive(t, "a request of the flood to reach its handler", arrived)
 		}
 	}
 
@@ -72,14 +73,14 @@ func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
 	expect(http.StatusOK, "2001:db8::1", "/cases", "")
 
 	close(released)
-	flood.Wait()
+	testenv.WaitFor(t, "the flood to end", flood.Wait)
 	expect(http.StatusOK, "2001:db8::1", "/public", "")
 }
 
 func TestSlowUploadsOfOneLoginLeaveRoomForTheOthers(t *testing.T) {
 	w := newPortalFixture(t)
 	var uploads sync.WaitGroup
-	defer uploads.Wait()
+	defer testenv.WaitFor(t, "the uploads to end", uploads.Wait)
 	for range 32 {
 		body, sender := io.Pipe()
 		defer sender.Close()
@@ -88,7 +89,8 @@ func TestSlowUploadsOfOneLoginLeaveRoomForTheOthers(t *testing.T) {
 		r.Header.Set("Acting-For", "applicant:hoa")
 		uploads.Go(func() { w.ServeHTTP(httptest.NewRecorder(), r) })
 
-		_, err := io.WriteString(sender, "%PDF-1.7") // which returns once the upload is being read
+		var err error
+		testenv.WaitFor(t, "the server to read an upload", func() { _, err = io.WriteString(sender, "%PDF-1.7") })
 		check(t, err)
 	}
 

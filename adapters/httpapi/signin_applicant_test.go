@@ -46,13 +46,17 @@ func startRealProvider(t *testing.T) *realProvider {
 	jar, err := cookiejar.New(nil)
 	check(t, err)
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if issuer, ok := strings.CutPrefix(lines.Text(), "issuer "); ok {
-			return &realProvider{issuer, &http.Client{Jar: jar, CheckRedirect: stay}}
+	var issuer string
+	var hasStarted bool
+	testenv.WaitFor(t, "the provider to start", func() {
+		for lines := bufio.NewScanner(out); !hasStarted && lines.Scan(); {
+			issuer, hasStarted = strings.CutPrefix(lines.Text(), "issuer ")
 		}
+	})
+	if !hasStarted {
+		t.Fatal("the provider did not start")
 	}
-	t.Fatal("the provider did not start")
-	return nil
+	return &realProvider{issuer, &http.Client{Jar: jar, CheckRedirect: stay}}
 }
 
 func (p *realProvider) config() *httpapi.OpenID {
@@ -266,8 +270,8 @@ func TestSignInsDoNotWaitForEachOther(t *testing.T) {
 			node.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, site+"/public/sign-in", nil))
 		})
 	}
-	signIns.Wait()
-	provider.Close()
+	testenv.WaitFor(t, "both sign-ins to end", signIns.Wait)
+	testenv.WaitFor(t, "both sign-ins to reach the provider", provider.Close)
 	if met.Load() != 2 {
 		t.Error("one sign-in waited until the other had timed out")
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/admin/adminview"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -55,7 +56,7 @@ func TestAlertsNeedNoRequest(t *testing.T) {
 	db.MustExec(`alter system set synchronous_standby_names = '*'`)
 	must(t, errors.Join(cluster.Stop(), cluster.Start())) // so that every session has the setting
 	want()                                                // this call starts the probe
-	await(t, "a probe that waits for the standby", func() bool {
+	testenv.WaitUntil(t, "a probe that waits for the standby", func() bool {
 		ahead += probeInterval // a busy machine may give a probe up before it is sent, so another must be due
 		all, err := s.Alerts(ctx)
 		must(t, err)
@@ -71,9 +72,10 @@ func TestAlertsNeedNoRequest(t *testing.T) {
 	// PostgreSQL reports success for a commit whose wait is cancelled.
 	committed := make(chan error, 1)
 	go func() { committed <- failure(s.Commit(ctx, []store.Change{opening("d1")})) }()
-	for len(committed) == 0 {
+	testenv.WaitUntil(t, "the cancelled commit to end", func() bool {
 		db.MustExec(`select pg_cancel_backend(pid), pg_sleep(0.02) from pg_stat_activity where wait_event = 'SyncRep'`)
-	}
+		return len(committed) > 0
+	})
 	if err := <-committed; !errors.Is(err, store.ErrUnavailable) || !strings.Contains(err.Error(), "cancelled") {
 		t.Errorf("a commit that no standby has ends with %v", err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -72,12 +73,12 @@ func TestACrashLosesNothingAcknowledged(t *testing.T) {
 				results[w] = work(t, own, districts[w%2], &wins)
 			}()
 		}
-		await(t, "the first commit", func() bool { return wins.Load() > 0 })
+		testenv.WaitUntil(t, "the first commit", func() bool { return wins.Load() > 0 })
 		time.Sleep(time.Duration(400+100*round) * time.Millisecond)
 		if err := cluster.Crash(); err != nil {
 			t.Fatal(err)
 		}
-		wg.Wait()
+		testenv.WaitFor(t, "the callers to notice the crash", wg.Wait)
 		if err := cluster.Start(); err != nil {
 			t.Fatal(err)
 		}

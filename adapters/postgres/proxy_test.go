@@ -10,6 +10,7 @@ import (
 	"github.com/jmoiron/sqlx"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -84,7 +85,7 @@ func TestTheDriverAloneExecutesTwice(t *testing.T) {
 	s := &Store{db: db, connector: new(connector), wall: time.Now}
 
 	// On a busy machine the second execution may overtake the first, and then wins.
-	await(t, "the replay of a first execution that nobody was told of", func() bool {
+	testenv.WaitUntil(t, "the replay of a first execution that nobody was told of", func() bool {
 		p.CutOn("commit_v4", pgtest.CutEOF, 50*time.Millisecond)
 		out, err := s.Commit(ctx, []store.Change{move("d1", uuid.Must(uuid.NewV7()), 0)})
 		must(t, err)
@@ -137,7 +138,8 @@ func TestAnUnresponsiveNetworkIsNotWaitedFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	var c driver.Conn
-	await(t, "a connection", func() bool { // the short bound holds for connecting too, which a busy server may miss
+	// The short bound holds for connecting too, which a busy server may miss.
+	testenv.WaitUntil(t, "a connection", func() bool {
 		c, err = conn.Connect(ctx)
 		return err == nil
 	})

@@ -19,6 +19,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -286,7 +287,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	if err := s.Close(); err != nil { // counters are written when a session ends
 		t.Fatal(err)
 	}
-	await(t, "the end of the store's sessions", func() bool {
+	testenv.WaitUntil(t, "the end of the store's sessions", func() bool {
 		var sessions int
 		must(t, watch.db.Get(&sessions, `select count(*) from pg_stat_activity
 			where datname = current_database() and application_name = 'motcua'`))

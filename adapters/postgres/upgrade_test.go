@@ -15,6 +15,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
@@ -110,15 +111,6 @@ func TestACommitThatWaitsForTheMigrationFails(t *testing.T) {
 func checkWaitingCommitFails(t *testing.T, release olderRelease) {
 	owner := pgtest.Start(t)
 	old := release.open(t, owner)
-	awaitWaiters := func(want int) {
-		const waiters = `select count(1) from pg_locks l join pg_database d on d.oid = l.database
-			where d.datname = current_database() and not granted`
-		for got, end := 0, time.Now().Add(time.Minute); got < want && time.Now().Before(end); {
-			time.Sleep(time.Millisecond)
-			must(t, old.config.DB.QueryRow(waiters).Scan(&got))
-		}
-	}
-
 	storetest.Upgrade(t, old, func() store.Store {
 		// The migration queues behind this reader, and the next commit behind the migration.
 		reader, err := old.config.DB.Begin()
@@ -127,13 +119,19 @@ func checkWaitingCommitFails(t *testing.T, release olderRelease) {
 		must(t, err)
 		migrated := make(chan error, 1)
 		go func() { migrated <- try(Config{URL: owner}) }()
-		awaitWaiters(2)
+		testenv.WaitUntil(t, "the migration and a commit to queue for a lock", func() bool {
+			const waiters = `select count(1) from pg_locks l join pg_database d on d.oid = l.database
+				where d.datname = current_database() and not granted`
+			var count int
+			must(t, old.config.DB.QueryRow(waiters).Scan(&count))
+			return count >= 2
+		})
 
 		const entries = "select count(1) from motcua.journal"
 		var before, after int
 		must(t, reader.QueryRow(entries).Scan(&before))
 		must(t, reader.Rollback())
-		must(t, <-migrated)
+		must(t, testenv.Receive(t, "the migration to end", migrated))
 
 		newer := connectTo(t, owner, false)
 		must(t, newer.db.Get(&after, entries))

@@ -5,16 +5,6 @@ import (
 	"time"
 )
 
-// await polls until a condition holds. It fails the test after a minute, which is ample on a busy machine.
-func await(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !holds(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 // wantWithin fails the test unless one of five calls returns within a limit. Code that waits for a timeout is late
 // every time, whereas a busy machine delays only some calls.
 func wantWithin(t *testing.T, limit time.Duration, call func()) {

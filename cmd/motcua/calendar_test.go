@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // calendarRun runs `motcua calendar …` in English.
@@ -238,15 +239,20 @@ func TestCalendarDueStreams(t *testing.T) {
 	}()
 	answers := bufio.NewScanner(outR)
 	for i := range 3 {
-		fmt.Fprintf(inW, `{"rule":"working_days","n":1,"start":"2026-03-0%dT09:00"}`+"\n", 2+i)
-		if !answers.Scan() || !strings.Contains(answers.Text(), fmt.Sprintf(`"due":"2026-03-0%dT10:00:00Z"`, 3+i)) {
+		testenv.WaitFor(t, "the answer to a line", func() {
+			fmt.Fprintf(inW, `{"rule":"working_days","n":1,"start":"2026-03-0%dT09:00"}`+"\n", 2+i)
+			answers.Scan() // if there is no answer, the text is empty
+		})
+		if !strings.Contains(answers.Text(), fmt.Sprintf(`"due":"2026-03-0%dT10:00:00Z"`, 3+i)) {
 			t.Fatalf("answer %d: %s", i, answers.Text())
 		}
 	}
 	inW.Close()
-	for answers.Scan() {
-		t.Errorf("more: %s", answers.Text())
-	}
+	testenv.WaitFor(t, "the command to end", func() {
+		for answers.Scan() {
+			t.Errorf("more: %s", answers.Text())
+		}
+	})
 	if status := <-done; status != 0 {
 		t.Errorf("exit %d", status)
 	}

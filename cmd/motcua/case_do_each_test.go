@@ -60,8 +60,11 @@ func killAndRepeat(t *testing.T, db string) {
 		args = append(args, "note", "--as", "thuy", "--reason", "Seen", "--json", "--id", "round "+strconv.Itoa(round))
 		first := motcua(args...)
 		must(t, first.Start())
-		for end := time.Now().Add(2 * time.Minute); notesOf(numbers[total/3]) < round && time.Now().Before(end); {
-			time.Sleep(time.Millisecond)
+		for end := time.Now().Add(2 * time.Minute); notesOf(numbers[total/3]) < round; time.Sleep(time.Millisecond) {
+			if time.Now().After(end) {
+				t.Error("timed out waiting for a third of the cases to move")
+				break
+			}
 		}
 		_ = first.Process.Kill() // it may be gone
 		_ = first.Wait()

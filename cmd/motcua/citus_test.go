@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -347,7 +348,7 @@ func (l *traffic) await() {
 	}
 	for ward := range l.numbers {
 		before := done(ward)
-		eventually(l.t, ward+" finishes cases", func() bool { return done(ward) >= before+3 })
+		testenv.WaitUntil(l.t, ward+" to finish cases", func() bool { return done(ward) >= before+3 || l.t.Failed() })
 	}
 }
 
@@ -357,7 +358,7 @@ func (l *traffic) finish(more int) {
 	l.t.Helper()
 	l.await()
 	l.stop.Store(true)
-	l.clerks.Wait()
+	testenv.WaitFor(l.t, "the clerks to finish their last cases", l.clerks.Wait)
 	cases := 0
 	for ward, numbers := range l.numbers {
 		stored := l.column(`select c.case_id || ' ' || c.series || lpad(c.number::text, 4, '0') from motcua.cases c
@@ -376,15 +377,6 @@ func (l *traffic) finish(more int) {
 		l.t.Errorf("%d cases were acknowledged, and the database has %d", cases+more, a.Cases)
 	}
 	l.t.Logf("%d writes acknowledged, %d requests repeated, longest wait %v", 2*cases, l.repeated.Load(), l.longest.Round(time.Millisecond))
-}
-
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(90 * time.Second); !holds(); time.Sleep(100 * time.Millisecond) {
-		if t.Failed() || time.Now().After(deadline) {
-			t.Fatalf("waited in vain until %s", what)
-		}
-	}
 }
 
 // Every shard leaves a worker, and then some come back.
@@ -432,7 +424,8 @@ func outliveWorker(t *testing.T, fail, revive func(*pgtest.Cluster) error) {
 			id, err := k.work(t.Context())
 			must(t, errors.Join(err, k.ask(t.Context(), http.MethodGet, "/readyz", "", "", nil)))
 			opened, slowest = opened+1, max(slowest, time.Since(from))
-			eventually(t, "a timer fires in "+k.ward, func() bool { // read past the servers, which would settle the case when asked
+			// Read past the servers, which would settle the case when asked.
+			testenv.WaitUntil(t, "a timer to fire in "+k.ward, func() bool {
 				const query = `select j.seq from motcua.journal j
 					where j.district_id = $1 and j.case_id = $2 and j.command_id is null
 					and position($3 in j.bytes) > 0`

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"html"
 	"io"
@@ -18,6 +19,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/cli"
@@ -169,7 +171,9 @@ func TestTheReadmeStartsTheDemo(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Parallel()
 
-	shell := exec.CommandContext(t.Context(), "bash", "-c", demo)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute) // the command may have to compile everything
+	defer cancel()
+	shell := exec.CommandContext(ctx, "bash", "-c", demo)
 	shell.Dir = repository
 	shell.Env = append(os.Environ(), "MOTCUA_LISTEN=127.0.0.1:0")
 	shell.Stderr = t.Output()
@@ -182,6 +186,9 @@ func TestTheReadmeStartsTheDemo(t *testing.T) {
 	t.Cleanup(func() { _ = shell.Wait() }) // it is killed
 
 	announcement, err := bufio.NewReader(out).ReadString('\n')
+	if ctx.Err() != nil {
+		t.Fatal("timed out waiting for the demo to print its address")
+	}
 	must(t, err)
 	response, err := http.Get(regexp.MustCompile(`http://\S+`).FindString(announcement))
 	must(t, err)

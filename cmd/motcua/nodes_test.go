@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -65,20 +66,20 @@ func newNodes(t *testing.T) *nodes {
 func (n *nodes) start(i int) {
 	n.run[i] = exec.Command("motcua", "serve", "--listen", n.at[i])
 	must(n.t, n.run[i].Start())
-	for range 1200 {
-		if c, err := net.Dial("tcp", n.at[i]); err == nil {
-			_ = c.Close()
-			return
+	testenv.WaitUntil(n.t, "a node to listen", func() bool {
+		c, err := net.Dial("tcp", n.at[i])
+		if err != nil {
+			return false
 		}
-		time.Sleep(50 * time.Millisecond)
-	}
-	n.t.Fatal("a node does not start")
+		_ = c.Close()
+		return true
+	})
 }
 
 // end sends a node a signal and waits until it is gone.
 func (n *nodes) end(i int, how syscall.Signal) {
 	_ = n.run[i].Process.Signal(how) // it may be gone
-	_ = n.run[i].Wait()
+	testenv.WaitFor(n.t, "a node to exit", func() { _ = n.run[i].Wait() })
 }
 
 func (n *nodes) forward(c net.Conn) {

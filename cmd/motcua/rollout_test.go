@@ -16,6 +16,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/admin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 const hurriedProvince = `
@@ -55,7 +56,7 @@ func (c *country) rollOut(site string) error {
 // awaitBehind waits until the coverage lists just these districts, as behind. Reading it repairs nothing.
 func (k clerk) awaitBehind(t *testing.T, want ...string) {
 	t.Helper()
-	eventually(t, fmt.Sprint("the districts behind are ", want), func() bool {
+	testenv.WaitUntil(t, fmt.Sprint("the districts behind to be ", want), func() bool {
 		var coverage admin.Coverage
 		must(t, k.ask(t.Context(), http.MethodGet, "/api/v1/coverage", "", "", &coverage))
 
@@ -114,11 +115,11 @@ func TestARolloutSurvivesAKillHalfway(t *testing.T) {
 	busy := c.startTraffic(c.wards[:4], survivor)
 	answer := make(chan error, 1)
 	go func() { answer <- c.rollOut(victim["url"]) }()
-	eventually(t, "three copies are being written", func() bool { return len(c.column(`select pid`+stalledCopies)) == 3 })
+	testenv.WaitUntil(t, "three stalled copies", func() bool { return len(c.column(`select pid`+stalledCopies)) == 3 })
 	province.awaitBehind(t, c.wards[3:]...)
 
 	must(t, syscall.Kill(pid, syscall.SIGKILL))
-	if _, isCut := errors.AsType[*url.Error](<-answer); !isCut {
+	if _, isCut := errors.AsType[*url.Error](testenv.Receive(t, "the rollout to fail", answer)); !isCut {
 		t.Fatal("the rollout was answered before the kill")
 	}
 	province.awaitBehind(t, c.wards[3:]...)
@@ -162,7 +163,9 @@ func rollOutWithoutWorker(t *testing.T, fail, revive func(*pgtest.Cluster) error
 	must(t, fail(home))
 	must(t, revive(other))
 	desk := c.clerk(site, far[0])
-	eventually(t, "they answer", func() bool { return desk.ask(t.Context(), http.MethodGet, "/api/v1/mine", "", "", nil) == nil })
+	testenv.WaitUntil(t, "the server to answer", func() bool {
+		return desk.ask(t.Context(), http.MethodGet, "/api/v1/mine", "", "", nil) == nil
+	})
 	opened += c.openIn(site, far, 1)
 	opened += c.openIn(startServer(t)["url"], far, 1)
 	_, err := desk.work(t.Context())

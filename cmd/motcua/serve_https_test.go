@@ -89,7 +89,7 @@ func TestACertificateByACME(t *testing.T) {
 		if _, root, err = download("https://"+management+"/roots/0", own, ""); err == nil {
 			break
 		} else if time.Since(began) > time.Minute {
-			t.Fatal(err)
+			t.Fatalf("timed out waiting for Pebble to answer: %v", err)
 		}
 	}
 	roots := x509.NewCertPool()

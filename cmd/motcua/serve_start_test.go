@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
@@ -42,13 +43,15 @@ func TestADoubleClickOpensTheSetup(t *testing.T) {
 	case page = <-shown:
 	case err := <-ended:
 		t.Fatalf("the server has stopped: %v", err)
+	case <-time.After(2 * time.Minute):
+		t.Fatal("timed out waiting for the browser to be opened")
 	}
 	answer, _, err := download(regexp.MustCompile(`http://[^"]+/setup[^"]+`).FindString(string(page)), nil, "")
 	if must(t, err); answer.StatusCode != http.StatusOK {
 		t.Errorf("%s leads to %s", page, answer.Status)
 	}
 	stop()
-	must(t, <-ended)
+	must(t, testenv.Receive(t, "the server to stop", ended))
 }
 
 func TestAFailedDoubleClickWaitsForEnter(t *testing.T) {

@@ -253,7 +253,9 @@ func (b *Browser) navigate(action chromedp.Action[chromedp.Void]) {
 		if isThere, _ := chromedp.Run(ctx, chromedp.Evaluate[bool](hasArrived)); isThere {
 			return
 		}
-		b.check(ctx.Err())
+		if ctx.Err() != nil {
+			b.t.Fatal("timed out waiting for the page to finish loading")
+		}
 		time.Sleep(50 * time.Millisecond)
 	}
 }

@@ -171,7 +171,8 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 		out, err := cmd.StdoutPipe()
 		must(t, errors.Join(err, cmd.Start()))
 
-		_, err = io.ReadFull(out, make([]byte, 1+min(i, 1)*rand.IntN(5))) // a server that is down gets one attempt
+		attempts := make([]byte, 1+min(i, 1)*rand.IntN(5)) // a server that is down gets one attempt
+		testenv.WaitFor(t, "the node's attempts to send mail", func() { _, err = io.ReadFull(out, attempts) })
 		time.Sleep(rand.N(3 * time.Millisecond))
 		_, _ = cmd.Process.Kill(), cmd.Wait()
 		must(t, err)

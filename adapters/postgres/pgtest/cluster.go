@@ -239,8 +239,23 @@ func (c *Cluster) send(word string) error {
 	if _, err := fmt.Fprintln(c.stdin, word); err != nil {
 		return err
 	}
-	_, err := c.stdout.ReadString('\n')
-	return err
+
+	echoed := make(chan error, 1)
+	go func() {
+		_, err := c.stdout.ReadString('\n')
+		echoed <- err
+	}()
+	return awaitSupervisor(word, echoed)
+}
+
+// awaitSupervisor returns the result of one of the supervisor's actions, or an error after two minutes.
+func awaitSupervisor(action string, result <-chan error) error {
+	select {
+	case err := <-result:
+		return err
+	case <-time.After(2 * time.Minute):
+		return fmt.Errorf("timed out waiting for PostgreSQL to %s", action)
+	}
 }
 
 // Start starts the server and waits until it answers.
@@ -285,7 +300,7 @@ func (c *Cluster) Close() error {
 	if err := c.stdin.Close(); err != nil {
 		return err
 	}
-	return <-c.done
+	return awaitSupervisor("exit", c.done)
 }
 
 // Exec runs one statement on the server at address.

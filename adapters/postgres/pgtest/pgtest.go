@@ -247,6 +247,6 @@ func runBouncer(t testing.TB, program, dir string) {
 	}
 	t.Cleanup(func() {
 		_ = stdin.Close()
-		_ = cmd.Wait()
+		testenv.WaitFor(t, "pgbouncer to stop", func() { _ = cmd.Wait() })
 	})
 }

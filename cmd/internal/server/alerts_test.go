@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
@@ -56,7 +57,7 @@ func run(t *testing.T, s *server.Server) string {
 	must(t, err)
 	ended := make(chan error)
 	go func() { ended <- s.Run(t.Context(), l) }()
-	t.Cleanup(func() { must(t, <-ended) })
+	t.Cleanup(func() { must(t, testenv.Receive(t, "the server to stop", ended)) })
 	return l.Addr().String()
 }
 

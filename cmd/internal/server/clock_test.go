@@ -19,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -54,7 +55,7 @@ func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
 	check(err)
 	ended := make(chan error)
 	go func() { ended <- s.Run(t.Context(), l) }()
-	t.Cleanup(func() { <-ended })
+	t.Cleanup(func() { testenv.Receive(t, "the server to stop", ended) })
 	auth, err := signin.New(eng, signin.Config{})
 	check(err)
 

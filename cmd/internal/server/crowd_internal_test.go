@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // closable is a connection that only records whether it was closed.
@@ -93,7 +95,9 @@ func TestAnUnreadResponseMakesRoomForAnother(t *testing.T) {
 	_, stalled := write()
 	reader, served := write()
 	_, _ = reader.Read(make([]byte, 1)) // a failure shows in served
-	if first, second := <-stalled, <-served; first == nil || second != nil {
+	first := testenv.Receive(t, "the stalled write to end", stalled)
+	second := testenv.Receive(t, "the second write to end", served)
+	if first == nil || second != nil {
 		t.Errorf("the writes ended with %v and %v, want only the first to fail", first, second)
 	}
 }
@@ -133,7 +137,7 @@ func TestSlowBodiesOfHTTP2MakeRoomForNewCallers(t *testing.T) {
 	site.Config.ConnState = func(net.Conn, http.ConnState) {}
 	displaceSlowBodies(site.Config, newWaitingRoom(2))
 	site.StartTLS()
-	defer site.Close()
+	defer testenv.WaitFor(t, "the handlers to return", site.Close)
 
 	// Each caller has a connection of its own.
 	newCaller := func() *http.Client {
@@ -152,7 +156,7 @@ func TestSlowBodiesOfHTTP2MakeRoomForNewCallers(t *testing.T) {
 			text, _ := io.ReadAll(response.Body) // a failure shows in the text
 			answer <- string(text)
 		}()
-		<-arrived
+		testenv.Receive(t, "a request to reach its handler", arrived)
 		return answer
 	}
 	stalled := func() io.Reader {
@@ -172,7 +176,7 @@ func TestSlowBodiesOfHTTP2MakeRoomForNewCallers(t *testing.T) {
 	close(released)
 
 	for i, want := range []string{"HTTP/2.0", "", "", "HTTP/2.0"} {
-		if got := <-answers[i]; got != want {
+		if got := testenv.Receive(t, "the answer to a request", answers[i]); got != want {
 			t.Errorf("request %d got %q, want %q", i, got, want)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // Each caller sends 10 kB of a header, and the budget is 64 kB. So at most six of twenty can stay connected, and the
@@ -58,7 +60,7 @@ func TestUnfinishedHeadersShareABudget(t *testing.T) {
 			}
 
 			for range 14 {
-				<-closed
+				testenv.Receive(t, "the server to close a connection", closed)
 			}
 			if time.Since(began) >= headerTimeout {
 				t.Error("the callers stayed until their time ran out")

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/admin/adminview"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 func TestAnAnonymousBodyIsSmall(t *testing.T) {
@@ -99,7 +100,7 @@ func TestADamagedFileRaisesAnAlertThatNamesTheBackup(t *testing.T) {
 		t.Errorf("/readyz answers %d: %s", status, body)
 	}
 	stop()
-	<-ended
+	testenv.Receive(t, "the server to stop", ended)
 }
 
 func TestAServerThatFindsANewerSchemaSaysSoAndIsNotReady(t *testing.T) {
@@ -143,7 +144,7 @@ func TestAServerThatFindsANewerSchemaSaysSoAndIsNotReady(t *testing.T) {
 	}
 
 	stop()
-	<-ended
+	testenv.Receive(t, "the server to stop", ended)
 	if !strings.Contains(log.String(), cause) {
 		t.Errorf("the log does not name the cause:\n%s", &log)
 	}

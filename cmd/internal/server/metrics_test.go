@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/backup"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -42,7 +43,7 @@ func monitored(t *testing.T, b server.Backend) (public, manage string) {
 	must(t, err)
 	ended := make(chan error)
 	go func() { ended <- s.Run(t.Context(), l) }()
-	t.Cleanup(func() { must(t, <-ended) })
+	t.Cleanup(func() { must(t, testenv.Receive(t, "the server to stop", ended)) })
 	return "http://" + l.Addr().String(), "http://" + s.Manage.Addr().String()
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
 // serving runs a server on an empty memory store until stop is called. The result of Run goes to ended.
@@ -64,7 +65,7 @@ func TestStopAnswersWhatIsUnderWay(t *testing.T) {
 		_, body := get(t, url)
 		said <- body
 	}()
-	<-asked
+	testenv.Receive(t, "the request to reach its handler", asked)
 	stop()
 	select {
 	case err := <-ended:
@@ -72,10 +73,10 @@ func TestStopAnswersWhatIsUnderWay(t *testing.T) {
 	default:
 	}
 	close(answer)
-	if got := <-said; got != "done" {
+	if got := testenv.Receive(t, "the last answer", said); got != "done" {
 		t.Errorf("the last answer is %q", got)
 	}
-	if err := <-ended; err != nil {
+	if err := testenv.Receive(t, "the server to stop", ended); err != nil {
 		t.Error(err)
 	}
 }

@@ -181,13 +181,15 @@ open_case() {
 
 # desk SERVER opens cases until the file "closed" exists. It repeats a command after a 503, and accepts no other error.
 desk() {
-  local key status
+  local key status deadline
   until [ -e "$work/closed" ]; do
     key=$1-$EPOCHREALTIME
+    deadline=$((SECONDS + 600))
     while true; do
       sleep 0.2
       status=$(open_case "$1" "$key")
       [ "$status" = 503 ] || break
+      [ "$SECONDS" -lt "$deadline" ] || fail "timed out waiting until $1 accepts a case"
     done
     [[ $status == 20[01] ]] || fail "$1 responded with $status: $(cat "$work/$1.json")"
     jq -er .number "$work/$1.json" >>"$work/acknowledged"

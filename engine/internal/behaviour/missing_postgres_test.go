@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
@@ -62,7 +63,10 @@ func pileUp(t *testing.T, c *City, wards []string) (stop func()) {
 			}
 		})
 	}
-	return func() { cancel(); callers.Wait() }
+	return func() {
+		cancel()
+		testenv.WaitFor(t, "the impatient callers to give up", callers.Wait)
+	}
 }
 
 // useWard opens, moves, lists and finds in a ward. It gives each request a second, and returns the first error.

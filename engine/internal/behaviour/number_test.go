@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
@@ -72,7 +73,7 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 		var mu sync.Mutex
 		for n := range 3 {
 			nodes.Go(func() {
-				cmd := exec.Command(os.Args[0])
+				cmd := exec.CommandContext(t.Context(), os.Args[0])
 				cmd.Env = append(os.Environ(),
 					crashOpen+"=1",
 					crashStore+"="+h.kind,
@@ -106,7 +107,7 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 				}
 			})
 		}
-		nodes.Wait()
+		testenv.WaitFor(t, "each node to open 20 cases and be killed", nodes.Wait)
 	}
 	e, s, err := openFastEngine(t.Context(), h.kind, h.db, false, h.start)
 	if err != nil {

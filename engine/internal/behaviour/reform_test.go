@@ -179,7 +179,7 @@ func (p province) survives(t *testing.T, kind string) {
 	db := p.populate(t, kind)
 	killed := 0
 	for life := 20 * time.Millisecond; ; life = life * 3 / 2 {
-		cmd := exec.Command(os.Args[0])
+		cmd := exec.CommandContext(t.Context(), os.Args[0])
 		cmd.Env = append(os.Environ(),
 			crashStore+"="+kind,
 			crashDB+"="+db,
@@ -194,7 +194,8 @@ func (p province) survives(t *testing.T, kind string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := out.Read(make([]byte, 1)); err != nil {
+		testenv.WaitFor(t, "the child to begin the reform", func() { _, err = out.Read(make([]byte, 1)) })
+		if err != nil {
 			t.Fatal(err)
 		}
 		kill := time.AfterFunc(time.Duration(rand.Int64N(int64(life))), func() { _ = cmd.Process.Kill() })

@@ -126,7 +126,7 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 				cmd.Env, cmd.Stderr = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashReceipts+"="+receipts), os.Stderr
 				out, err := cmd.StdoutPipe()
 				Must(t, errors.Join(err, cmd.Start()))
-				_, err = out.Read(make([]byte, 1))
+				testenv.WaitFor(t, "a node to open its first case", func() { _, err = out.Read(make([]byte, 1)) })
 				Must(t, err)
 				return func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -144,7 +145,7 @@ func StartRun(t *testing.T, e *engine.Engine) (stop func()) {
 
 	return func() {
 		cancel()
-		if err := <-ended; err != nil {
+		if err := testenv.Receive(t, "the engine to stop", ended); err != nil {
 			t.Errorf("run: %v", err)
 		}
 	}

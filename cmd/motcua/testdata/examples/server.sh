@@ -5,7 +5,7 @@ await() {
   local deadline=$((SECONDS + 300))
   until "$@"; do
     kill -0 $!
-    [ $SECONDS -lt $deadline ]
+    [ $SECONDS -lt $deadline ] || { echo "timed out waiting for: $*" >&2; exit 1; }
     sleep 0.2
   done
 }

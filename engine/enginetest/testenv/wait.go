@@ -1,0 +1,45 @@
+package testenv
+
+import (
+	"testing"
+	"time"
+)
+
+// waitTimeout is long enough for a busy machine. A test only uses it up when it fails.
+const waitTimeout = 2 * time.Minute
+
+// WaitUntil polls condition until it returns true. After two minutes it fails the test with the message "timed out
+// waiting for" and what, so what should be a phrase such as "the server to stop".
+func WaitUntil(t testing.TB, what string, condition func() bool) {
+	t.Helper()
+	deadline := time.Now().Add(waitTimeout)
+	for !condition() {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting for %s", what)
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+}
+
+// Receive returns the next value from ch, or the zero value if ch is closed. It times out as [WaitUntil] does.
+func Receive[T any](t testing.TB, what string, ch <-chan T) (value T) {
+	t.Helper()
+	select {
+	case value = <-ch:
+	case <-time.After(waitTimeout):
+		t.Fatalf("timed out waiting for %s", what)
+	}
+	return value
+}
+
+// WaitFor calls a function that blocks, such as the Wait method of a sync.WaitGroup, and times out as [WaitUntil] does.
+// The function runs in another goroutine, so it must not call t.Fatal. After a timeout, that goroutine keeps running.
+func WaitFor(t testing.TB, what string, block func()) {
+	t.Helper()
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		block()
+	}()
+	Receive(t, what, done)
+}
