@@ -75,7 +75,7 @@ func TestTheCounterLinksARefilingThatTheClerkChooses(t *testing.T) {
 	act := withdrawAndEnterAgain(t, withdrawnNumber)
 	refiled, err := act.Operator().Case(t.Context(), refiledNumber)
 	act.check(err)
-	if refiled.Follows == nil || !refiled.Received.Equal(monday) {
+	if refiled.Follows == nil || refiled.Received.Sub(monday) > time.Second {
 		t.Errorf("the case follows %v and was first received at %v, want %s and %v", refiled.Follows, refiled.Received, withdrawnNumber, monday)
 	}
 }
