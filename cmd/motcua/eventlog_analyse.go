@@ -31,10 +31,10 @@ func logAnalyseCmd(app *app) *cobra.Command {
 		Long: app.Say(`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
 XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
 
-Events are sorted by time, and ties keep their order in the file. Consecutive events of one unit form a
-visit. A handover is a move to another unit, a return is a visit to a unit that held the case before,
-and ping-pong is the pattern A-B-A. These patterns do not prove misconduct, because the procedure may
-require them.
+Events are sorted by time. Ties keep their order in the file, or are reversed if the file lists the newest
+event first. Consecutive events of one unit form a visit. A handover is a move to another unit, a return
+is a visit to a unit that held the case before, and ping-pong is the pattern A-B-A. These patterns do not
+prove misconduct, because the procedure may require them.
 
 Without --unit, units are read from org:group if the log has that attribute. --findings runs motcua's own
 detectors (ping-pong and idle), and writes each finding with the events that prove it.`),

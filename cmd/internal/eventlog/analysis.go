@@ -62,6 +62,9 @@ func (a *Analysis) Add(trace *Trace) error {
 	}
 
 	a.line.read(trace, &a.o)
+	if a.f.IsNewestFirst {
+		a.line.reverse()
+	}
 	if err := a.line.addStarts(trace, &a.o); err != nil {
 		return err
 	}

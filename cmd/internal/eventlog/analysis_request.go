@@ -123,13 +123,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	}
 
 	analysis := NewAnalysis(opts)
-	for trace, err := range log.Traces() {
-		if err != nil {
-			return AnalysisPage{}, err
-		}
-		if err := analysis.Add(trace); err != nil {
-			return AnalysisPage{}, err
-		}
+	if err := analysis.AddAll(log.Traces()); err != nil {
+		return AnalysisPage{}, err
 	}
 
 	// The keys of a log are known only once all of it has been read. The default unit key may be

@@ -96,8 +96,11 @@ func (t *figuresPrinter) caveats() {
 	}
 	if figures.OutOfOrder > 0 {
 		order := t.Say("sorted by time")
-		if t.FileOrder {
+		switch {
+		case t.FileOrder:
 			order = t.Say("kept in file order")
+		case figures.IsNewestFirst:
+			order = t.Say("the file lists the newest event first, so it is read backwards")
 		}
 		t.Line("  %s: %d; %s", t.Say("cases not in time order in the file"), figures.OutOfOrder, order)
 	}

@@ -29,12 +29,12 @@
 // units, and how long they take.
 //
 //	a := eventlog.NewAnalysis(eventlog.AnalysisOptions{Units: []eventlog.UnitRule{eventlog.AttributeRule("org:group")}})
-//	err = a.Add(trace) // for each trace
+//	err = a.AddAll(log.Traces())
 //	fmt.Println(a.Figures("receipt.xes").Units[0].Handovers)
 //
-// Cases are added one by one and not kept. Memory is bounded by the largest case, by the
-// distinct units, pairs and repeated activities, and by one number for each case and
-// visit, from which quantiles are taken.
+// Cases are added one by one and not kept, apart from a sample that shows the direction of the log. Memory is bounded
+// by that sample, by the largest case, by the distinct units, pairs and repeated activities, and by one number for each
+// case and visit, from which quantiles are taken.
 //
 // Visits, returns and ping-pong are defined by [Walk]; the comments in [Figures] define the
 // rest. A return that the procedure requires counts like any other. It can also run the detectors

@@ -37,6 +37,8 @@ type Figures struct {
 	// Dates is how the log writes dates, unless it follows RFC 3339.
 	Dates DateOrder `json:"dates,omitempty"`
 	Times TimeStats `json:"-"`
+	// IsNewestFirst reports that the log lists the newest event first, and that its cases were read backwards.
+	IsNewestFirst bool `json:"-"`
 }
 
 // TimeStats describes how well the times of a log could be parsed.

@@ -1,6 +1,7 @@
 package eventlog
 
 import (
+	"slices"
 	"strings"
 )
 
@@ -14,6 +15,23 @@ type Trace struct {
 
 // ID returns the case id byte for byte, or "" if the file has none.
 func (t *Trace) ID() string { return textOf(t.Attrs, "concept:name") }
+
+// clone returns a copy of t that stays valid when the reader goes on to the next trace.
+func (t *Trace) clone() *Trace {
+	events := slices.Clone(t.Events)
+	for i := range events {
+		events[i].Attrs = cloneAttributes(events[i].Attrs)
+	}
+	return &Trace{Index: t.Index, Attrs: cloneAttributes(t.Attrs), Events: events}
+}
+
+func cloneAttributes(attrs []Attribute) []Attribute {
+	attrs = slices.Clone(attrs)
+	for i := range attrs {
+		attrs[i].Children = cloneAttributes(attrs[i].Children)
+	}
+	return attrs
+}
 
 // Event is one event of a trace.
 type Event struct {
