@@ -16,7 +16,7 @@ func reportProcedureCmd(app *app) *cobra.Command {
 		Short: app.Say("Show where a procedure's cases queue, and how long each step takes"),
 		Long: app.Say(`Show the figures of a procedure's process map in one district. Each step has the cases that are in it
 now, the median and the 90th percentile of its working time, and its excess. The step with the most
-excess is the bottleneck. Repeated visits to a step add up.
+excess is the bottleneck. Only excess that made a case late counts. Repeated visits to a step add up.
 
 A case counts in the period in which it first missed a due date, or else in that of its result or ending.
 If the period includes today, the times and moves also cover every open case, as if its step ended now.`),

@@ -40,18 +40,3 @@ func TestOnlyACorrectionThatPutsTheDateOffOnALaterDayIsASecondPromise(t *testing
 		}
 	}
 }
-
-func TestACorrectedSupplementCountsForTheUnitThatEnteredItLate(t *testing.T) {
-	w := newWorld(t, "papers", standard(t))
-	w.play(`
-		04/05/2026 08:00 desk open
-		04/05/2026 09:00 expert ask reason lacks=plan
-		08/05/2026 09:00 desk supplied plan
-		08/05/2026 10:00 expert2 correction.received_earlier reason stated=05/05/2026_09:00
-		08/05/2026 10:10 expert correction.confirm`)
-
-	counts := w.surveyUntil(w, "08/05/2026 17:00").Sum.Corrections
-	if len(counts) != 1 || counts[0].Unit != "desk" {
-		t.Errorf("the corrections are %+v, want one of the desk", counts)
-	}
-}

@@ -45,6 +45,9 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 				if isOverdue(found[i]) {
 					found[i].Lost, found[i].Shares = 0, nil // they keep up with the account
 				}
+				if isOngoing := found[i].Indicator == "idle" && found[i].To.Equal(h.Until); isOngoing {
+					found[i].Lost, found[i].To = 0, time.Time{} // so do these
+				}
 			}
 			return statement{found, finding.RowOf(h, finding.NotReplaced, time.Time{}, h.Until).Result}, next
 		}

@@ -144,7 +144,11 @@ func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
 	}{
 		{i18n.EN, "30 lea forward unit=roads reason", "lea (Land) passed the case to Roads, after holding it for 30 h in all"},
 		{i18n.VI, "30 lea forward unit=roads reason", "lea (Land) chuyển hồ sơ cho Roads, sau khi giữ hồ sơ tổng cộng 30 giờ"},
-		{i18n.EN, "30 lea ask roads; 30 lea ask county:police", "lea (Land) referred the case to Roads, County for advice"},
+		{i18n.EN, "30 lea ask roads; 30 lea ask county:police", "lea (Land) referred the case to Roads, Constables (County) for advice"},
+		{
+			i18n.EN, "30 lea ask county:survey; 30 lea ask county:police",
+			"lea (Land) referred the case to Surveyors (County), Constables (County) for advice",
+		},
 		{i18n.EN, "2 lea consult; 32 county/pat @object reason; 34 lea consult", "Police returned the case to Land"},
 		{i18n.EN, loopOfWards, "Land passed the case to Ward south; Ward south passed the case to Ward north. The case came"},
 	} {

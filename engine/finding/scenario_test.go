@@ -130,16 +130,14 @@ func TestPlannedConsultation(t *testing.T) {
 	lead.nothingBut()
 }
 
-// Nobody is named for 31 working hours: the head's doing, not that of the
-// officer named later.
+// The case is unassigned for 31 working hours, but its step is done within the limit.
 func TestNobodyNamed(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		05/10/2026 08:00 desk open
 		08/10/2026 16:00 expert claim
 		13/10/2026 10:00 expert submit draft`)
-	w.wantFindings("idle", "1,2 08/10/2026 16:00 31h0m0s")
-	w.wantParties("idle", "held expert")
+	w.nothingBut()
 }
 
 // A copy asked for on Friday after the cut-off is due on the Saturday that is

@@ -2,9 +2,11 @@ package finding_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/account"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -41,13 +43,9 @@ func TestStandingStillAndItsHonestCounterpart(t *testing.T) {
 			14/05/2026 09:00 leader rest reason=x
 			25/05/2026 09:00 leader resume
 			27/05/2026 16:00 expert submit draft`, nil},
-		{"nobody named for two days", "idle", `
+		{"unassigned within the step's limit", "idle", `
 			04/05/2026 08:00 desk open
-			06/05/2026 17:01 expert claim`,
-			[]string{"1,2 06/05/2026 17:01 24h0m0s"}},
-		{"named within two days", "idle", `
-			04/05/2026 08:00 desk open
-			06/05/2026 17:00 expert claim`, nil},
+			18/05/2026 16:00 expert submit draft`, nil},
 		{"a reminder changes nothing", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
@@ -71,11 +69,11 @@ func TestStandingStillAndItsHonestCounterpart(t *testing.T) {
 			04/05/2026 17:00 desk send_reminder
 			06/05/2026 15:00 expert claim
 			18/05/2026 09:00 expert submit draft`, nil},
-		{"unassigned, and later untouched, is one episode", "idle", `
+		{"taken late, and then untouched", "idle", `
 			04/05/2026 08:00 desk open
 			07/05/2026 09:00 expert claim
 			19/05/2026 09:00 expert submit draft`,
-			[]string{"1,2,5 19/05/2026 09:00 64h0m0s"}},
+			[]string{"2,5 19/05/2026 09:00 64h0m0s"}},
 		{"a deputy during leave", "idle", `
 			04/05/2026 08:00 desk open
 			04/05/2026 09:00 expert claim
@@ -170,15 +168,15 @@ func TestALiftedOverdueStandsNoMore(t *testing.T) {
 	}
 }
 
-// One unit leaves a case in its pool, then the next does: both are reported.
+// One unit leaves a case in its pool, then the next does: both are reported. The second makes the case late.
 func TestTwoStillnessesInARowStand(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
-		08/05/2026 09:00 appraiser submit
-		19/05/2026 09:00 signer sign`)
-	if n := w.count("idle"); n != 2 {
-		t.Errorf("%d findings stand, not 2", n)
+		21/05/2026 09:00 appraiser submit
+		02/06/2026 09:00 signer sign`)
+	if idle, overdue := w.count("idle"), w.count("overdue"); idle != 1 || overdue != 1 {
+		t.Errorf("%d idle and %d overdue findings stand, want one of each", idle, overdue)
 	}
 }
 
@@ -208,18 +206,26 @@ func (w *world) correct(when string, closed ...string) {
 	w.recompute(at(when))
 }
 
-// A unit with a single officer need not assign the case.
-func TestADeskOfOne(t *testing.T) {
+// Nobody takes a case that arrives on Monday 4 May at 08:00. Its step is due on 18 May.
+func TestOngoingIdleCountsTheSameHoursAsTheAccount(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
-	w.reorganise("01/05/2026 08:00", func(f *organisation.File) {
-		for i := range f.Units {
-			f.Units[i].Officers = f.Units[i].Officers[:1]
-		}
-	})
-	w.play(`
-		04/05/2026 08:00 desk open
-		15/05/2026 08:00 expert submit draft`)
+	w.do("04/05/2026 08:00 desk open")
+	w.do("15/05/2026 15:00")
 	w.wantFindings("idle")
+
+	w.do("20/05/2026 15:00")
+	w.wantParties("idle", "held expert")
+
+	const want = (12*8 + 6) * time.Hour
+	var unassigned time.Duration
+	for _, span := range account.Of(w.historyNow()).Spans {
+		if span.Reason == account.Unassigned {
+			unassigned += span.Time
+		}
+	}
+	if idle := w.findings()[0]; idle.Lost != want || unassigned != want {
+		t.Errorf("the finding has %s and the account %s, want %s in both", idle.Lost, unassigned, want)
+	}
 }
 
 // The step is due on 18 March. The whole unit falls ill with three days of it left, and has

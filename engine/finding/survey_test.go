@@ -44,7 +44,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 		// The permit was settled in the period, and the letter became late in it.
 		Units: []finding.UnitWork{
 			{District: "d1", Unit: "expert", Steps: 2, Over: 1_000_000, Excess: 16 * time.Hour},
-			{District: "d1", Unit: "leader", Steps: 1, Over: 1_000_000, Excess: 10 * time.Hour},
+			{District: "d1", Unit: "leader", Steps: 1}, // 10 hours over, but the permit was on time
 		},
 		Queues: []finding.Queue{{
 			Unit: "expert", Procedure: "letter", State: "write", Role: "expert", Title: i18n.Text{VI: "Giấy xác nhận", EN: "Letter of confirmation"},
@@ -54,12 +54,16 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	if diff := gocmp.Diff(want, s.Sum, cmpopts.IgnoreFields(finding.Sum{}, "From", "To", "Procedures"), cmpopts.IgnoreUnexported(finding.Sum{})); diff != "" {
 		t.Errorf("sum of the survey (-want +got):\n%s", diff)
 	}
-	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"carried 2", "carried 4", "new 3"}) {
+	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"new 3"}) {
 		t.Errorf("delays: %v", got)
 	}
 	s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Unit: "leader"})
-	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"carried 4"}) || s.Sum.Filed.New != 1 {
+	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); len(got) > 0 || s.Sum.Filed.New != 1 {
 		t.Errorf("of the leader: %v, %d cases", got, s.Sum.Filed.New)
+	}
+	s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Unit: "expert"})
+	if got := found(s, "overdue"); !slices.Equal(got, []string{"new 3"}) {
+		t.Errorf("of the expert: %v", got)
 	}
 	s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Procedure: "letter"})
 	if got := slices.Concat(found(s, "idle"), found(s, "overdue")); !slices.Equal(got, []string{"new 3"}) || s.Sum.Filed.New != 2 {

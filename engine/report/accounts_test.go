@@ -98,21 +98,22 @@ func TestDistrictsAreSortedByMissedResultsAndPraisedForNone(t *testing.T) {
 	wantText(t, doc, "shelving 32 8/32", "brisk All 32 on time 32 32/32")
 }
 
-// Every case is on time, but in March the office keeps 18 of 24 for 2 hours too long, and in April 2 of 24.
-func TestASlowStepIsABottleneckEvenIfNoCaseIsLate(t *testing.T) {
+// The office keeps every case for too long. In March it makes 18 of 24 late, and in April 2 of 24, each with an excess
+// of 34 hours. The others are 2 hours over, but on time.
+func TestABottleneckCountsOnlyTheExcessOfLateCases(t *testing.T) {
 	c := overviewCity(t)
 	for _, month := range []struct{ monday, slow int }{{2, 18}, {31 + 6, 2}} {
 		Must(t, c.Advance(t.Context(), march(month.monday, 9)))
 		ids := openMany(c, 24)
 		moveAll(c, ids, "pass", "an", march(month.monday, 9))
-		moveAll(c, ids[month.slow:], "sign", "chi", march(month.monday+1, 9))
-		moveAll(c, ids[:month.slow], "sign", "chi", march(month.monday+2, 10))
-		moveAll(c, ids, "give", "an", march(month.monday+2, 10))
+		moveAll(c, ids[month.slow:], "sign", "chi", march(month.monday+2, 10))
+		moveAll(c, ids[:month.slow], "sign", "chi", march(month.monday+8, 10))
+		moveAll(c, ids, "give", "an", march(month.monday+8, 10))
 	}
 	Must(t, c.RunOnce(t.Context()))
 
-	inMarch := report.StepFigures{Cases: 24, Over: 18, ExcessSeconds: 36 * 3600}
-	inApril := report.StepFigures{Cases: 24, Over: 2, ExcessSeconds: 4 * 3600}
+	inMarch := report.StepFigures{Cases: 24, Over: 18, ExcessSeconds: 18 * 34 * 3600}
+	inApril := report.StepFigures{Cases: 24, Over: 2, ExcessSeconds: 2 * 34 * 3600}
 	want := []report.Bottleneck{{
 		Procedure: "permit", Step: "sign", StepFigures: inApril,
 		Months: []report.StepMonth{
@@ -125,7 +126,7 @@ func TestASlowStepIsABottleneckEvenIfNoCaseIsLate(t *testing.T) {
 	if diff := cmp.Diff(want, april.Bottlenecks); diff != "" {
 		t.Errorf("bottlenecks of April (-want +got):\n%s", diff)
 	}
-	wantText(t, april, "Bottleneck: Sign (Permit), 4 h of excess", "Desk 24 steps, no excess")
+	wantText(t, april, "Bottleneck: Sign (Permit), 68 h of excess", "Desk 24 steps, no case made late")
 
 	for _, period := range []view.Period{"2026-Q1", "2026-Q2"} {
 		if doc := overviewIn(c, "ward", period); fmt.Sprint(doc.Praised) != "[desk]" {
@@ -184,7 +185,7 @@ func TestAUnitKeepsItsFiguresUnderANewTitle(t *testing.T) {
 	c := overviewCity(t)
 	id := c.OpenNow()
 	c.MustDo(id, "pass", "an", Monday)
-	c.MustDo(id, "sign", "chi", march(4, 9))
+	c.MustDo(id, "sign", "chi", march(10, 8))
 	for i, title := range []string{"Chancery", "Cabinet", "Bureau"} {
 		Must(t, c.Advance(t.Context(), march(10+15*i, 9))) // the last is in April
 		c.Load(Replaced(StaffedWard, "| Office", "| "+title))
@@ -197,8 +198,8 @@ func TestAUnitKeepsItsFiguresUnderANewTitle(t *testing.T) {
 	if desk := doc.Unit("ward", "desk"); desk.FormerTitles == nil || len(desk.FormerTitles) > 0 {
 		t.Errorf("the desk: %+v", desk)
 	}
-	if got := lostHours(doc); got != "Cabinet (now Bureau) (formerly Office; Chancery) 1" {
-		t.Errorf("lost hours = %q, want 1 for «Cabinet (now Bureau) (formerly Office; Chancery)»", got)
+	if got := lostHours(doc); got != "Cabinet (now Bureau) (formerly Office; Chancery) 32" {
+		t.Errorf("lost hours = %q, want 32 for «Cabinet (now Bureau) (formerly Office; Chancery)»", got)
 	}
 }
 

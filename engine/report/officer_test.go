@@ -32,7 +32,7 @@ func TestAnOfficerKeepsTheirExcessWhoeverHoldsTheCase(t *testing.T) {
 	}
 	lastWeeks := []report.OfficerWeek{
 		{Week: "2026-W10"},
-		{Week: "2026-W11", Steps: 2, Cases: 1, ExcessSeconds: 2 * 3600, Worked: report.WorkedCases{All: 1}},
+		{Week: "2026-W11", Steps: 2, Worked: report.WorkedCases{All: 1}}, // 2 hours over, but the case was on time
 		{Week: "2026-W12", Steps: 1, Cases: 1, ExcessSeconds: 44 * 3600, Worked: report.WorkedCases{All: 1}},
 	}
 	check := func(held report.Workload) {
@@ -57,7 +57,7 @@ func TestAnOfficerKeepsTheirExcessWhoeverHoldsTheCase(t *testing.T) {
 	m.MustDo(shelved, engine.Release, "gam", on(3, 17, 8))
 	check(report.Workload{})
 
-	if log := logOf("gam", "2026-03"); log.ExcessSeconds != 46*3600 || log.Month != "2026-03" {
+	if log := logOf("gam", "2026-03"); log.ExcessSeconds != 44*3600 || log.Month != "2026-03" {
 		t.Errorf("the month %q has %d seconds of excess", log.Month, log.ExcessSeconds)
 	}
 	if log := logOf("dao", "2026-W11"); log.Steps != 2 || log.Returns != 1 || log.ByStep[0].Returns != 1 || log.Month != "" {

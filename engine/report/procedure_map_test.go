@@ -119,8 +119,9 @@ func TestAMapAddsUpVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 	m.MustDo(returned, "grant", "dao", on(3, 10, 9))
 
 	// The drafts took 1, 3+3 and 1+1 hours, and the shelved one has taken 9. Only the two granted cases count in sums yet.
+	// Both were on time, so the 2 hours by which one draft was over do not count.
 	doc := m.wantMap("",
-		"1 draft: 1 here, 0 overdue, 1 late; 4 measured, 2 and 9 of 4; 1 of 2 over by 2",
+		"1 draft: 1 here, 0 overdue, 1 late; 4 measured, 2 and 9 of 4; 0 of 2 over by 0",
 		"2 approve: 1 here, 0 overdue, 0 late; 3 measured, 2 and 3 of 8; 0 of 2 over by 0",
 		"A1 police: 0 here, 0 overdue, 0 late; 1 measured, 5 and 5 of -; 0 of 0 over by 0",
 		">draft 4, back false",
@@ -129,14 +130,14 @@ func TestAMapAddsUpVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 		"approve>draft 1, back true",
 		"approve>granted 2, back false",
 		"police>draft 1, back false")
-	if doc.Pending != 2 || Deref(doc.Bottleneck) != "draft" || doc.Period != "2026-W08..2026-W11" {
+	if doc.Pending != 2 || doc.Bottleneck != nil || doc.Period != "2026-W08..2026-W11" {
 		t.Errorf("%d pending in %s, and the bottleneck is %q", doc.Pending, doc.Period, Deref(doc.Bottleneck))
 	}
 
 	// Both open cases miss their due date on Monday 16 March, so they belong to the next week. The queue is still today's.
 	m.MustDo(shelved, engine.Claim, "gam", on(3, 18, 8))
 	m.wantMap("2026-W11",
-		"1 draft: 1 here, 1 overdue, 0 late; 2 measured, 1 and 6 of 4; 1 of 2 over by 2",
+		"1 draft: 1 here, 1 overdue, 0 late; 2 measured, 1 and 6 of 4; 0 of 2 over by 0",
 		"2 approve: 1 here, 1 overdue, 0 late; 2 measured, 1 and 3 of 8; 0 of 2 over by 0",
 		"A1 police: 0 here, 0 overdue, 0 late; 0 measured, - and - of -; 0 of 0 over by 0",
 		">draft 2, back false",
@@ -145,7 +146,7 @@ func TestAMapAddsUpVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 		"approve>granted 2, back false")
 
 	// By then the shelved draft has taken seven days of 8 hours, and the approval 7 hours less.
-	m.wantMap("2026-W12",
+	doc = m.wantMap("2026-W12",
 		"1 draft: 1 here, 1 overdue, 0 late; 2 measured, 2 and 56 of 4; 1 of 2 over by 52",
 		"2 approve: 1 here, 1 overdue, 0 late; 1 measured, 49 and 49 of 8; 1 of 1 over by 41",
 		"A1 police: 0 here, 0 overdue, 0 late; 1 measured, 5 and 5 of -; 0 of 1 over by 0",
@@ -153,6 +154,9 @@ func TestAMapAddsUpVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 		"draft>approve 1, back false",
 		"draft>police 1, back false",
 		"police>draft 1, back false")
+	if got := Deref(doc.Bottleneck); got != "draft" {
+		t.Errorf("the bottleneck is %q, want draft", got)
+	}
 }
 
 // A case that does not count yet has the day 0, which is also 1 January 1970.

@@ -91,7 +91,7 @@ indicators:
 func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
-	if err := c.Advance(t.Context(), Monday.Add(5*time.Hour)); err != nil {
+	if err := c.Advance(t.Context(), Monday.Add(48*time.Hour)); err != nil { // the step is late by then
 		t.Fatal(err)
 	}
 	f, err := report.ReadFramework("strict.yaml", []byte(strict))

@@ -203,28 +203,6 @@ func TestAStepThatWasOverIsInTheMonthOfItsMoveAndIsNotCalledOnTime(t *testing.T)
 	}
 }
 
-// Em at the desk asks to void a case that the market holds, and to reopen one that the market has refused by mistake.
-func TestAVoidAndAReopeningCountForTheUnitThatTheAccountCharges(t *testing.T) {
-	m := newMarket(t, "")
-	id := m.receive(on(3, 9, 9), "").Case
-	refused := m.receive(on(3, 9, 9), "").Case
-	m.withReason(refused, "refuse", "gam", on(3, 9, 10))
-	m.withReason(id, engine.Void, "em", on(3, 10, 9))
-	m.MustDo(id, engine.Confirm, "khoa", on(3, 10, 9))
-	m.withReason(refused, engine.Reopen, "em", on(3, 10, 9))
-	m.MustDo(refused, engine.Confirm, "khoa", on(3, 10, 9))
-
-	doc, err := report.For(m.Client).Report(t.Context(), report.ReportQuery{})
-	Must(t, err)
-	var got []string
-	for _, unit := range doc.Districts[0].Corrections {
-		got = append(got, fmt.Sprintf("%s: %d voided, %d reopened", unit.Unit, unit.Voided, unit.Reopened))
-	}
-	if want := []string{"desk: 1 voided, 0 reopened", "market: 0 voided, 1 reopened"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 func TestReleasingAndClaimingAgainRenewsNoAllowance(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 9, 9), "").Case

@@ -102,10 +102,10 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 		return // no unit owed any work, so none was idle
 	}
 
-	// The indicator idle has two thresholds. "urgent" applies to supplied papers that nobody has looked at, to a
-	// reminder, and to an unclaimed case that several officers could take. "after" applies to supplied papers that
-	// somebody has looked at, and to a step that is overdue. Where labelInactivity gets the zero time for the step's
-	// due instant, the threshold applies whatever time the step has left.
+	// The indicator idle has two thresholds. "urgent" applies to supplied papers that nobody has looked at, and to a
+	// reminder. "after" applies to supplied papers that somebody has looked at, and to a step that is overdue. Where
+	// labelInactivity gets the zero time for the step's due instant, the threshold applies whatever time the step has
+	// left.
 	unit := idle.Holder.Unit
 	hasSupplement := p.hasSupplement(&idle.observation)
 	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // nobody has touched the case since the papers came
@@ -119,12 +119,6 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 
 	if remindedAt, ok := p.firstReminder(idle, until); ok {
 		p.labelInactivity("urgent", remindedAt, idle.Due, until, unit)
-	}
-	// The indicator reports an unclaimed case only if there was a choice of officers to assign it to. The staff may have
-	// changed during the period, so the officers are counted at both of its ends.
-	isUnclaimed := idle.Holder.Officer == ""
-	if isUnclaimed && max(idle.officers, len(p.officers(unit, idle.Holder.Role))) > 1 {
-		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
 	}
 }
 

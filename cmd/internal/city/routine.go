@@ -162,7 +162,7 @@ func (p *process) takeOn() bool {
 		return true
 	}
 	// Officers sometimes make their move without claiming the case. Routine work does so only if the move will come
-	// soon, because a case that lies unclaimed for long counts as idle.
+	// soon.
 	if p.timeLeft() < workingDay && p.city.chance(20) {
 		return true
 	}

@@ -58,12 +58,12 @@ func (p *process) bringDocuments() {
 	p.require(p.hasSupplement(&p.latest))
 }
 
-// leaveInPool leaves a case unclaimed in its unit.
+// leaveInPool leaves a case unclaimed in its unit until the step is late and the case counts as idle.
 func leaveInPool(p *process) {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.latest.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1 && p.city.chance(50)
 	})
-	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 30)
+	p.idlePast(p.thresholdFrom("after", p.city.now), 4, 30)
 }
 
 // takeLate claims a case late, but within the threshold.

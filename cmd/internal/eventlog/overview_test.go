@@ -191,7 +191,7 @@ func figuresFromLog(traces [][]loggedStep, firstMonday, now time.Time) map[strin
 		}
 
 		for i, step := range steps {
-			if countsIn == "" || step.state == "done" {
+			if !end.After(due) || step.state == "done" { // only the excess of a late case counts
 				continue
 			}
 			left := now

@@ -105,6 +105,23 @@ func TestARequestOfAVoidedCaseStaysWithItsOffice(t *testing.T) {
 		late 2: roads 48 (100%)`)
 }
 
+// The case is on time, so only the excess of the request that missed its own date is reported.
+func TestReportedRowsKeepTheExcessOfALateRequest(t *testing.T) {
+	w := newWardAskingProvince(t, licence)
+	w.play(consults + `
+		50 son agree in=roads
+		70`)
+
+	a := account.Of(w.history())
+	var reported time.Duration
+	for _, row := range a.ReportedRows() {
+		reported += row.Excess
+	}
+	if a.IsLate() || a.Excess() != 8*time.Hour || reported != 4*time.Hour {
+		t.Errorf("%q: %s is reported, want the 4 hours of the request but not the 4 of signing", describe(a), reported)
+	}
+}
+
 func TestARequestInAnotherDistrict(t *testing.T) {
 	w := newWardAskingProvince(t, licence)
 	w.play(consults + `

@@ -32,8 +32,6 @@ type erring struct {
 	office   string
 	officers string
 	closures []string
-
-	carriedOut int // the corrections that checkDues has met
 }
 
 func oneOf[T any](w *erring, label string, list ...T) T {
@@ -124,7 +122,7 @@ func (w *erring) work(id string) {
 
 // correct asks for a correction or answers the request, and checks that no lateness is lost by it.
 func (w *erring) correct(id string) {
-	late, counted := w.lateness()
+	late := w.lateness()
 	account := w.CaseOf("ward", id).Account
 	before := w.Row("ward", id)
 	isAnswer := func(event string) bool { return event == engine.Confirm || event == engine.Decline }
@@ -140,9 +138,12 @@ func (w *erring) correct(id string) {
 		w.act(id, isAnswer)
 	}
 	after := w.Row("ward", id)
-	still, countedNow := w.lateness()
+	still := w.lateness()
+	isCorrected := slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], func(e casefile.Entry) bool {
+		return e.Correction != nil && !e.Kind.IsAnnotation()
+	})
 	// A voided duplicate counts nowhere, and a reopened case meets the closures declared since its end.
-	mayVanish := (after.Voided || after.Calendar != before.Calendar) && countedNow > counted
+	mayVanish := (after.Voided || after.Calendar != before.Calendar) && isCorrected
 	// A later time of receipt may refute the lateness.
 	mayVanish = mayVanish || slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], postponesReceipt)
 	accountNow := w.CaseOf("ward", id).Account
@@ -211,18 +212,14 @@ func (w *erring) report() report.DistrictReport {
 	return doc.Districts[0]
 }
 
-// lateness returns the overdue cases that the report shows, and how many corrections it counts.
-func (w *erring) lateness() (late []string, corrections int) {
-	report := w.report()
-	for _, f := range report.Findings {
+// lateness returns the overdue cases that the report shows.
+func (w *erring) lateness() (late []string) {
+	for _, f := range w.report().Findings {
 		if f.Indicator == "overdue" {
 			late = append(late, fmt.Sprint(f.Case, " ", f.Indicator))
 		}
 	}
-	for _, u := range report.Corrections {
-		corrections += u.Corrected + u.Voided + u.Reopened + u.ReceivedEarlier
-	}
-	return late, corrections
+	return late
 }
 
 func (w *erring) changeRegister() {
@@ -284,9 +281,6 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 		}
 		if seen[string(e.Kind)]++; e.Kind == casefile.Reopened && !x.Stated.IsZero() {
 			seen["lapse cancelled"]++
-		}
-		if !e.Kind.IsAnnotation() {
-			w.carriedOut++
 		}
 		isConfirmed := x.Request > 0 && e.Actor != x.By && slices.Contains([]string{"an", "chi", "tam"}, e.Actor) || x.Alone && e.Actor == "tam"
 		if !isConfirmed && !e.Kind.IsAnnotation() && e.Kind != casefile.Corrected {
@@ -382,9 +376,6 @@ func TestCorrectionsHideNothing(t *testing.T) {
 			w.checkDues(id, seen)
 		}
 		w.checkListed(&report)
-		if _, counted := w.lateness(); counted != w.carriedOut {
-			r.Fatalf("the report counts %d corrections of %d", counted, w.carriedOut)
-		}
 		verdict, err := audit.Replay(r.Context(), w.Store, audit.Options{})
 		if w.must(err); !verdict.OK {
 			r.Fatalf("audit: %+v", *verdict.FirstDiscrepancy)

@@ -358,11 +358,8 @@ func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
 		}
 		c.MustDo(id, engine.Confirm, head, at)
 		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
-		if Must(t, err); report.Districts[0].Cases.Due.Late != 1 || report.Districts[0].Corrections[0].ReceivedEarlier != 1 {
+		if Must(t, err); report.Districts[0].Cases.Due.Late != 1 {
 			t.Errorf("after %s it is counted as %+v", ending, report.Districts[0].Cases.Due)
-		}
-		if unit := report.Districts[0].Corrections[0].Unit; unit != "desk" {
-			t.Errorf("after %s, the desk's late entry counts for %s", ending, unit)
 		}
 		expect(c, "final", id, because(engine.ReceivedEarlier, "binh", at, engine.KeyStated, "2026-03-03T09:00"))
 		if len(ending) == 1 {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -42,6 +43,9 @@ type District struct {
 	Receiver *District
 	// TitleOf returns the title of any district. It may be nil, and other districts are then shown by id.
 	TitleOf func(district string) i18n.Text
+	// UnitTitleOf returns the title that a unit of any district had at a given time. It may be nil, and the units of
+	// other districts are then shown by id.
+	UnitTitleOf func(district, unit string, at time.Time) i18n.Text
 }
 
 // WithReceiver returns a copy of d for the cases that the desk of another district took in. The copy also names the

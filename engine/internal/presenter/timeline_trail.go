@@ -18,6 +18,8 @@ type TrailCase struct {
 	DistrictTitle string
 	// Received is when that district received it.
 	Received time.Time
+	// FirstDues are the due dates that its timers had when they started. It is nil if the case cannot be read.
+	FirstDues []time.Time
 }
 
 // addTrail begins the path with one bar for each earlier case, in a lane for its district. The units, officers and
@@ -39,6 +41,25 @@ func (b *timelineBuilder) addTrail() {
 			To:    end,
 			Title: i18n.Capitalise(procedure.Keyword(string(earlier.Outcome)).In(b.c.Lang)),
 		})
+	}
+
+	isHome := func(c TrailCase) bool { return c.District == b.c.File.District }
+	isAway := func(c TrailCase) bool { return !isHome(c) }
+	if home := slices.IndexFunc(b.c.Trail, isHome); home >= 0 && slices.ContainsFunc(b.c.Trail[home:], isAway) {
+		b.homeLane = laneKey{title: b.c.Trail[home].DistrictTitle}
+	}
+}
+
+// markTransfersBack marks as returns the transfers that took the matter to a district which had had it before.
+func (b *timelineBuilder) markTransfersBack() {
+	for i, earlier := range b.c.Trail {
+		if earlier.Outcome != procedure.Transferred || i+1 == len(b.Segments) {
+			continue
+		}
+
+		next := &b.Segments[i+1]
+		isInSameLane := func(s view.TimelineSegment) bool { return s.Lane == next.Lane }
+		next.Returned = slices.ContainsFunc(b.Segments[:i], isInSameLane)
 	}
 }
 

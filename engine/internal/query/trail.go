@@ -3,7 +3,6 @@ package query
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
@@ -43,31 +42,35 @@ func (c reader) linkToSuccessor(ctx context.Context, file *casefile.Case) view.L
 	return linked
 }
 
-// readTrail returns the earlier cases of the matter, for its timeline.
+// readTrail returns the earlier cases of the matter, for its timeline and its first promise.
 func (c reader) readTrail(ctx context.Context, file *casefile.Case) (trail []presenter.TrailCase) {
 	for _, earlier := range file.Predecessor.Trail {
-		trail = append(trail, presenter.TrailCase{
-			EarlierCase:   earlier,
-			DistrictTitle: c.linkTo(ctx, earlier.District).DistrictTitle,
-			Received:      c.receiptOfEarlier(ctx, earlier),
-		})
+		trail = append(trail, c.readEarlier(ctx, earlier))
 	}
 	return trail
 }
 
-// receiptOfEarlier returns when an earlier case was received. If that case cannot be read, it returns the start of its
-// last step, which is the earliest time that the snapshot proves.
-func (c reader) receiptOfEarlier(ctx context.Context, earlier casefile.EarlierCase) time.Time {
-	proven := calendar.Sooner(earlier.Since, earlier.Ended)
+// readEarlier completes the snapshot of an earlier case from the case itself. If that case cannot be read, Received is
+// the start of its last step, which is the earliest time that the snapshot proves.
+func (c reader) readEarlier(ctx context.Context, earlier casefile.EarlierCase) presenter.TrailCase {
+	read := presenter.TrailCase{
+		EarlierCase:   earlier,
+		DistrictTitle: c.linkTo(ctx, earlier.District).DistrictTitle,
+		Received:      calendar.Sooner(earlier.Since, earlier.Ended),
+	}
 	if !c.Answers(ctx, earlier.District) {
-		return proven
+		return read
 	}
 
 	loaded, err := c.LoadCase(ctx, record.CaseKey(earlier.District, earlier.Case))
 	if err != nil {
-		return proven
+		return read
 	}
-	return loaded.CountsFrom()
+	read.Received = loaded.CountsFrom()
+	for i := range loaded.Timers {
+		read.FirstDues = append(read.FirstDues, loaded.Timers[i].FirstDue)
+	}
+	return read
 }
 
 // linkTo describes a case of a district, without its number.

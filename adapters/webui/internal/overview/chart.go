@@ -39,7 +39,7 @@ func (b *overviewBuilder) receivedChart() weekChart {
 }
 
 func (b *overviewBuilder) lateChart() weekChart {
-	return b.chart(b.Say("Late"), "danger", func(w report.WeekCount) ui.Figure {
+	return b.chart(b.Say("period::Late"), "danger", func(w report.WeekCount) ui.Figure {
 		return b.count(w.Missed, view.Query{Report: view.ReportFilter{MissedIn: w.Week}})
 	})
 }

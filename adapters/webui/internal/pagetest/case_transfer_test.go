@@ -72,6 +72,21 @@ func TestTheReceiverOfATransferBeginsWithReasonAndFirstPromise(t *testing.T) {
 	}
 }
 
+func TestCasePageListsEachPostponementWithItsOwnDate(t *testing.T) {
+	act := newReceivingWards(t)
+	number := act.fileCase("Vũ Văn Ba")
+	act.move(number, "an", "submit") // on Monday 16 November
+	act.sendToWard(24, number, "chi", "near")
+	act.sendToWard(49, "near-261117-0001", "an", "third")
+
+	act.expect(act.getInEnglish("third:binh", "/cases/third-261118-0001"), http.StatusOK,
+		"The first due date given was 23/11/2026",
+		"It was postponed because the case was transferred.",
+		`<details class="postponements">`, "Postponements (2)",
+		"17/11/2026 09:00, Transfer from Ward xa-a: 8 h not counted towards the deadline, recorded by the office alone.",
+		"18/11/2026 10:00, Transfer from Ward near: 8 h not counted towards the deadline, recorded by the office alone.")
+}
+
 func TestThePictureHasABarForEachEarlierCase(t *testing.T) {
 	act := newReceivingWards(t)
 	act.sendToWard(1, act.fileCase("Vũ Văn Ba"), "an", "near")
@@ -79,7 +94,10 @@ func TestThePictureHasABarForEachEarlierCase(t *testing.T) {
 	act.sendToWard(26, "third-261116-0001", "an", "xa-a")
 
 	const last = "xa-a-261117-0001"
-	drawn := act.expectPath(30, last, "Xã xa-a 0-1", "Xã near 1-2", "Xã third 2-26", "Một cửa 26-30")
+	drawn := act.expectPath(30, last, "Xã xa-a 0-1", "Xã near 1-2", "Xã third 2-26", "Xã xa-a 26-30")
+	if len(drawn.Lanes) != 3 || !drawn.Segments[3].Returned || drawn.Segments[2].Returned {
+		t.Errorf("want three lanes, and a return only to the first; got %+v and %+v", drawn.Lanes, drawn.Segments)
+	}
 	// From Monday at 09:01 to Tuesday at 11:00, with eight hours in a day.
 	const heading = "Đã chuyển 3 lần: mất 9 giờ 59 phút mới đến đây"
 	if drawn.Heading != heading {

@@ -78,7 +78,7 @@ var withoutCounts = []string{
 	`\b\d+([/:-]\d+)+|\d+ (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\w*|\b20\d\d\b`,
 	`[\d.]+ ?(%|h\b|min|(working )?(hour|day)s?|districts?)|present on \d+ of`,
 	`(?i)(steps?|usually|median is|sent back) [A-Z]?[\d.]+|×[\d.]+`,
-	`\b0( of \d+)?\b|Last 4 weeks|\d+ steps, no excess`,
+	`\b0( of \d+)?\b|Last 4 weeks|\d+ steps, no case made late`,
 }
 
 // expectNoBareCount fails if a page has a number that is not a link, unless it is known to count no cases.

@@ -242,5 +242,5 @@ func TestAPastPeriodSaysWhichFiguresAreOfToday(t *testing.T) {
 // The desk and the signer of this ward each did 30 steps without excess.
 func TestAUnitWithoutExcessIsPraised(t *testing.T) {
 	p := newComparedTown(t)
-	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps, no excess")
+	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps, no case made late")
 }

@@ -60,7 +60,7 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	p.expect(p.get("an", "/city"), 200, "1 hồ sơ đang lòng vòng", "Luân chuyển hồ sơ (1)")
 	p.expectNone(p.get("an", "/city?period=2026-11"), "Luân chuyển hồ sơ (") // the loop began in December
 	p.expect(p.get("an", "/city?period=2026-Q4"), 200, "đúng hạn đạt 60,0%", "3 trên 5")
-	p.expectNone(p.get("an", "/city"), "không vượt giờ") // two steps earn no praise
+	p.expectNone(p.get("an", "/city"), "bước, không làm trễ") // two steps earn no praise
 	for _, address := range []string{"/city?", "/city?period=2026-11", "/city?period=2026", "/city?period=2026-W47..2026-W49"} {
 		p.followFigures("an", address, 10)
 	}

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/casefile"
@@ -43,6 +44,9 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 	}
 	district := &presenter.District{Lang: s.Lang, Register: reg}
 	district.TitleOf = func(other string) i18n.Text { return s.TitleOf(ctx, other) }
+	district.UnitTitleOf = func(other, unit string, at time.Time) i18n.Text {
+		return s.unitTitleOf(ctx, other, unit, at)
+	}
 
 	for _, log := range district.Organisation().Continues() {
 		continued, err := s.Districts.Register(ctx, log)
@@ -70,6 +74,22 @@ func (s *Snapshot) TitleOf(ctx context.Context, district string) i18n.Text {
 		title = s.Districts.DistrictTitle(ctx, district)
 	}
 	return cmp.Or(title, i18n.Verbatim(district))
+}
+
+// unitTitleOf returns the title of a unit in a district that a response only mentions. It returns the unit's id if that
+// district cannot be read, because the response must not fail for the sake of a title.
+func (s *Snapshot) unitTitleOf(ctx context.Context, district, unit string, at time.Time) i18n.Text {
+	if !s.Answers(ctx, district) {
+		return i18n.Verbatim(unit)
+	}
+	reg, err := s.Districts.Register(ctx, district)
+	if err != nil {
+		return i18n.Verbatim(unit)
+	}
+	if found := reg.Timeline.UnitAt(unit, at); found != nil {
+		return found.Title
+	}
+	return i18n.Verbatim(unit)
 }
 
 // DistrictOfCase is District for a case. If the desk of another district took the case in and that district can be
