@@ -450,6 +450,7 @@ func TestOnlyAnErasureSearchesForCopiesOfAnItem(t *testing.T) {
 	}
 	for _, item.IsErasure = range []bool{false, true} {
 		err := s.PutItems(ctx, "d1", []store.Item{item})
+		err = errors.Join(err, s.emptyWAL(ctx)) // so that the file has the current page
 		file, readErr := os.ReadFile(s.path)
 		if err := errors.Join(err, readErr); err != nil || bytes.Contains(file, []byte("remnant")) == item.IsErasure {
 			t.Errorf("with IsErasure %v, the copy is wrongly kept or removed: %v", item.IsErasure, err)

@@ -158,8 +158,8 @@ type PrivateValues interface {
 // their date.
 type Items interface {
 	// PutItems atomically writes items, replacing those of the same kind and name. An item without a value deletes
-	// the stored one. The district need not exist yet. As far as the store can ensure it, old values have left its
-	// files when PutItems returns.
+	// the stored one. The district need not exist yet. If an item has IsErasure, its old value has left the store's
+	// files when PutItems returns, as far as the store can ensure that.
 	PutItems(ctx context.Context, district string, items []Item) error
 	// Item returns the value of one item, or ErrNotFound.
 	Item(ctx context.Context, kind, district, name string) ([]byte, error)

@@ -76,6 +76,7 @@ func Clear(ctx context.Context, s store.Items, district string, except Table) er
 	})
 	for i := range deletions {
 		deletions[i].Value = nil
+		deletions[i].IsErasure = true // some of the items hold names and drafts
 	}
 	return s.PutItems(ctx, district, deletions)
 }

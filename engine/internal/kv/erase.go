@@ -106,7 +106,9 @@ func EraseCase(ctx context.Context, s store.Items, key store.Key) error {
 		}
 		for _, item := range items {
 			if strings.HasPrefix(item.Name, key.Case.String()) {
-				deletions = append(deletions, table.Deletion(item.Name))
+				deletion := table.Deletion(item.Name)
+				deletion.IsErasure = true // the case may have no other value whose erasure would remove the copies
+				deletions = append(deletions, deletion)
 			}
 		}
 	}

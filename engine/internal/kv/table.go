@@ -130,9 +130,11 @@ func Write(ctx context.Context, s store.Items, district string, items ...store.I
 			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
 
-		// An erasure is slow, and items about a case are replaced all day. Their copies go when the values of the
-		// case are erased.
-		items[i].IsErasure = table.erasureRule != Nobody && table.erasureRule != CaseByPrefix
+		// An erasure is slow and waits for readers, and items about a case are replaced all day. Their copies go only
+		// when something in the case is erased, so EraseCase sets the flag itself.
+		if table.erasureRule != Nobody && table.erasureRule != CaseByPrefix {
+			items[i].IsErasure = true
+		}
 	}
 	return s.PutItems(ctx, district, items)
 }

@@ -149,7 +149,7 @@ func (a *Administration) LoadMembers() error {
 		changed := slices.DeleteFunc(result.Districts, func(d admin.DistrictEffect) bool { return d.Records == 0 })
 		text := a.Say("The workbook is loaded: %d {district was|districts were} added or changed.", len(changed))
 		return a.renderMembers(http.StatusOK, &ui.Banner{Text: text, Lines: notes.Lines(a.Lang)}, part)
-	case len(result.Districts) > 0: // the error page would say that nothing was recorded
+	case len(result.Districts) > 0: // the error page would not say how far the load has come
 		a.LogFailure("a workbook was interrupted", err)
 		text := a.Say("The load stopped after %d {district|districts}. Upload the same workbook again to load the rest.",
 			len(result.Districts))

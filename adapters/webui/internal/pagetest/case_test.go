@@ -23,7 +23,15 @@ import (
 type countingStore struct {
 	*memory.Store
 	rows, journals, private atomic.Int64
-	lost                    string // the id of a case whose journal Load loses
+	lost                    string      // the id of a case whose journal Load loses
+	failsItems              atomic.Bool // makes PutItems fail
+}
+
+func (s *countingStore) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if s.failsItems.Load() {
+		return store.ErrUnavailable
+	}
+	return s.Store.PutItems(ctx, district, items)
 }
 
 func (s *countingStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {

@@ -49,7 +49,7 @@ func (req *Request) describeError(err error) (status int, message string) {
 	}
 
 	req.LogFailure("a page failed", err)
-	message = req.Say("The server failed, and nothing was recorded. Please try again.")
+	message = req.Say("The server failed. Your last action may have been recorded, so check the case or the page before you repeat it.")
 	if errs.IsDamagedCase(err) { // trying again would not help
 		message = req.Explain(err) + " " +
 			req.Say("The case cannot be shown or processed until it is restored from a backup. Tell an administrator.")
