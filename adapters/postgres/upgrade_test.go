@@ -97,6 +97,9 @@ func checkUpgrade(t *testing.T, release olderRelease, owner string) (newer *Stor
 	}
 	storetest.Upgrade(t, old, upgrade, "a newer motcua has upgraded this database")
 
+	if created, again := old.WasUpgraded(), connectTo(t, owner, false).WasUpgraded(); created || !newer.WasUpgraded() || again {
+		t.Errorf("WasUpgraded = %t, %t, %t; want true only for the second Open", created, newer.WasUpgraded(), again)
+	}
 	if err := old.CheckVersion(ctx); !errors.Is(err, store.ErrNewer) {
 		t.Errorf("CheckVersion of the older release = %v, want %v", err, store.ErrNewer)
 	}

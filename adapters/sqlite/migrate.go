@@ -56,50 +56,55 @@ func (t *tx) checkVersion() error {
 
 // migrate applies the pending migrations. It retries while the file is locked, because SQLite keeps no queue of
 // writers, and a busy server may take the lock again and again.
-func migrate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (err error) {
+//
+// It reports whether it upgraded an existing schema, as opposed to creating one or finding it up to date.
+func migrate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (upgraded bool, err error) {
 	const attempts = 5
 	for range attempts {
-		err = migrateTo(ctx, steps, db, steps.Count())
+		upgraded, err = migrateTo(ctx, steps, db, steps.Count())
 		if primaryCode(err) != lib.SQLITE_BUSY {
 			break
 		}
 	}
-	return err
+	return upgraded, err
 }
 
-// migrateTo applies the pending migrations up to a version, all or none of them.
-func migrateTo(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB, target int64) error {
+// migrateTo applies the pending migrations up to a version, all or none of them. Its result is that of migrate.
+func migrateTo(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB, target int64) (upgraded bool, err error) {
 	sqlTx, err := db.BeginTxx(ctx, nil)
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer func() { _ = sqlTx.Rollback() }() // a no-op after Commit
 
 	// The version is read under the lock, because another process may have migrated meanwhile.
 	var tables []string
 	if err := sqlTx.SelectContext(ctx, &tables, sqlTables); err != nil {
-		return err
+		return false, err
 	}
 	var applied int64
 	if slices.Contains(tables, versionTable) {
 		if err := sqlTx.GetContext(ctx, &applied, sqlVersion); err != nil {
-			return err
+			return false, err
 		}
 	}
 
 	// goose would take the rows of an older release for the program's own first migrations, and skip those.
 	if applied <= lastGooseVersion && slices.Contains(tables, gooseTable) {
 		if _, err := sqlTx.ExecContext(ctx, sqlLeaveGoose, applied); err != nil {
-			return err
+			return false, err
 		}
 	}
 
 	for version := applied + 1; version <= target; version++ {
 		if err := applyMigration(ctx, sqlTx, steps, version); err != nil {
-			return fmt.Errorf("migration %d: %w", version, err)
+			return false, fmt.Errorf("migration %d: %w", version, err)
 		}
 	}
-	return sqlTx.Commit()
+	if err := sqlTx.Commit(); err != nil {
+		return false, err
+	}
+	return 0 < applied && applied < target, nil
 }
 
 // applyMigration runs one migration, and records it unless it has done so itself.

@@ -91,6 +91,10 @@ func Open(ctx context.Context, config Config) (*Store, error) {
 	return s, nil
 }
 
+// WasUpgraded reports whether [Open] migrated the database from the schema of an older release. Servers of that release
+// can no longer write, and must be restarted with this one. It is false for a database that Open has created.
+func (s *Store) WasUpgraded() bool { return s.wasUpgraded }
+
 func open(ctx context.Context, config Config) (*Store, error) {
 	if err := checkEditionUntouched(ctx, config); err != nil {
 		return nil, err
@@ -170,7 +174,8 @@ func newStore(path string, wall func() time.Time) *Store {
 // whether it is a copy.
 func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err error) {
 	if !upToDate { // open has refused a reader in this state, so there is a writer
-		if err := migrate(ctx, config.migrations, s.writer); err != nil {
+		s.wasUpgraded, err = migrate(ctx, config.migrations, s.writer)
+		if err != nil {
 			return err
 		}
 	}

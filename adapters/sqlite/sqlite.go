@@ -57,6 +57,7 @@ type Store struct {
 
 	migrations   sqlstore.Migrations // the schema that this program creates
 	version      int64               // the number of those migrations
+	wasUpgraded  bool                // Open has migrated the file from an older schema
 	lacksOutline bool                // the file is of 0.4.0, and is read without being migrated
 
 	isSuspect atomic.Bool // a statement has met damage since the file was last checked

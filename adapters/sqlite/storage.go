@@ -95,7 +95,7 @@ func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([
 	defer db.Close()
 	db.SetMaxOpenConns(1) // each connection would have a database of its own
 
-	if err := migrateTo(ctx, steps, db, applied); err != nil {
+	if _, err := migrateTo(ctx, steps, db, applied); err != nil {
 		return nil, err
 	}
 

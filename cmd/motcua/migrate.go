@@ -51,6 +51,9 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 		return cli.Failed(err, "cannot read the database's clock")
 	}
 	doc := render.Database{Created: created, DB: cli.Redact(a.DB), VirtualClock: isVirtual}
+	if upgradable, ok := st.(interface{ WasUpgraded() bool }); ok {
+		doc.Upgraded = upgradable.WasUpgraded()
+	}
 	// A virtual clock stands still until it is moved, so the user needs to be told where it is.
 	if isVirtual {
 		doc.Now = &now
