@@ -7,9 +7,9 @@ var operationDescriptions = map[string]string{
 	"district-history": "Lists every record of the district's register (its configuration history), oldest first, with the value before and after. " +
 		"Records are never changed or removed.",
 	"district-calendar": "Returns the calendar that is used to count time limits. To check an old due date, request the version that its journal entry names.",
-	"district-load": "The body is the whole district file, in YAML. Only differences from the register are recorded, so the request is idempotent. " +
+	"district-load": "The body is the whole district file, in YAML. Only differences from the register are recorded. A file with a `base` line is refused with 409 if the district has changed since its export, even by an earlier load of the same file. A file without that line reopens no closed day. " +
 		"Open cases whose unit or officer was removed get a new holder. With `on`, the changes that the file would make today are scheduled for that date.",
-	"district-export": "The file contains a `base` line. Keep that line when you load the edited file, so that concurrent changes are not overwritten. " +
+	"district-export": "The file contains a `base` line. Keep that line when you load the edited file, so that the load is refused if somebody has changed the district in between. " +
 		"Load the file with `dry_run` first to see what it changes and which open cases it affects.",
 	"district-cancel": "The district's history lists scheduled changes with their ids. The response is the updated history.",
 	"district-erase":  "The officer's id stays in the register and in the journals, which then show it in place of the name.",

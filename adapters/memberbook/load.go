@@ -35,6 +35,19 @@ type Loader struct {
 // a line for each fault, up to 100. Each district has a transaction of its own. After any other error, the effect has
 // those that were loaded, and the same call loads the rest.
 func (l Loader) Load(ctx context.Context, files ...source.File) (effect admin.Effect, notes Remarks, err error) {
+	// A conflict means that somebody changed a district after it was exported. The next attempt exports it again.
+	const attempts = 3
+	for range attempts {
+		effect, notes, err = l.loadOnce(ctx, files)
+		if !errors.Is(err, errs.ErrConflict) {
+			break
+		}
+	}
+	return effect, notes, err
+}
+
+// loadOnce exports the districts that the workbook names, applies its rows to them, and loads the result.
+func (l Loader) loadOnce(ctx context.Context, files []source.File) (effect admin.Effect, notes Remarks, err error) {
 	planned, err := l.plan(ctx, files)
 	if err != nil {
 		return admin.Effect{}, nil, err

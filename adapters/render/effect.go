@@ -127,13 +127,33 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 				p.Say("The office «%s» (%s) is not bound, so the desk will record its answers.", role.Title, role.Role))
 		}
 	}
-	for _, v := range EffectVersions(effect) {
-		switch {
-		case v.OpenCases > 0 && v.To == 0:
-			lines = append(lines, p.Say("Open cases of %s that must still be finished: %s", v.Title, FormatCount(v.OpenCases)))
-		case v.OpenCases > 0:
-			lines = append(lines,
-				p.Say("Open cases that stay under version %d of %s: %s", v.From, v.Title, FormatCount(v.OpenCases)))
+	return append(lines, p.openCaseLines(effect)...)
+}
+
+// openCaseLines returns, for each procedure, the number of open cases that keep another version than the new one. The
+// cases of districts in which the procedure ends have a line of their own.
+func (p *Printer) openCaseLines(effect admin.Effect) (lines []string) {
+	var totals []admin.VersionChange
+	for _, version := range EffectVersions(effect) {
+		if version.OpenCases == 0 {
+			continue
+		}
+		i := slices.IndexFunc(totals, func(total admin.VersionChange) bool {
+			return total.Procedure == version.Procedure && (total.To == 0) == (version.To == 0)
+		})
+		if i < 0 {
+			totals = append(totals, version)
+		} else {
+			totals[i].OpenCases += version.OpenCases
+		}
+	}
+
+	for _, total := range totals {
+		count := FormatCount(total.OpenCases)
+		if total.To == 0 {
+			lines = append(lines, p.Say("Open cases of %s that must still be finished: %s", total.Title, count))
+		} else {
+			lines = append(lines, p.Say("Open cases of %s that keep their version: %s", total.Title, count))
 		}
 	}
 	return lines

@@ -33,7 +33,7 @@ func TestAnEffectIn130WardsFitsOnAScreen(t *testing.T) {
 		"the JSON output lists all cases\nWard 7: 1 change, in force from now\n  closed on Tuesday\n",
 		"Far: not reached yet",
 		"Foreign: also affected",
-		"Open cases that stay under version 1 of Permit: 256\nThis was only a check",
+		"Open cases of Permit that keep their version: 256\nThis was only a check",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing from\n%s", want, text)

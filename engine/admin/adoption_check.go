@@ -38,6 +38,7 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 	if warning := check.Warning(); !warning.IsZero() {
 		x.note("%v", warning)
 	}
+	x.checkOverrides(std, check.Overrides)
 	x.checkHidden(std, &check)
 	return nil
 }

@@ -170,7 +170,7 @@ func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 	p := virtualProvince(t)
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN),
-		"a, b, c: 1 change, in force from now", "Open cases that stay under version 1 of Letter: 1")
+		"a, b, c: 1 change, in force from now", "Open cases of Letter that keep their version: 1")
 	p.file("a")
 	p.file("b")
 	for _, file := range []string{commune("a"), edited(commune("a"), "procedures: [letter]", "")} {
@@ -272,8 +272,8 @@ func TestDecisionsOnOneProcedure(t *testing.T) {
 		runs   string
 	}
 	for name, steps := range map[string][]step{
-		"a schedule is displaced, and returns": {
-			{"adopt", 2, 5, "x1"}, {"adopt", 3, 0, "x3"}, {"withdraw", 3, 0, "x1"}, {"wait", 0, 6, "x2"},
+		"a schedule is replaced, and returns": {
+			{"adopt", 2, 5, "x1"}, {"adopt", 3, 5, "x1"}, {"withdraw", 3, 0, "x1"}, {"wait", 0, 6, "x2"},
 		},
 		"the earlier of two schedules is withdrawn": {
 			{"adopt", 2, 3, "x1"}, {"adopt", 3, 5, "x1"}, {"withdraw", 2, 0, "x1"}, {"wait", 0, 4, "x1"}, {"wait", 0, 6, "x3"},
@@ -361,9 +361,9 @@ func TestAdoptOnADate(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 3, Withdraw: true})
 	p.Load(edited(commune("a"), "chi: [boss]", "chi: [boss], dao: [desk]"))
 	Must(t, ErrOf(p.TryLoad(edited(commune("b"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(4)})))
-	p.adopt(admin.Adoption{Version: 3, Districts: []string{"c"}})
+	p.adopt(admin.Adoption{Version: 3, Districts: []string{"c"}, On: dayAfter(3)})
 	p.skipTo(2)
-	p.expect("a1 b1 c3")
+	p.expect("a1 b1 c1")
 	p.skipTo(10)
 	p.expect("a2 b2 c3")
 	for ward, officer := range map[string]string{"a": "dao", "b": "cam"} {
@@ -411,7 +411,7 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 3, Withdraw: true}), i18n.EN),
-		"a: 2 changes, in force from now", "version 1; before: version 3", "Open cases that stay under version 3 of Letter: 1")
+		"a: 2 changes, in force from now", "version 1; before: version 3", "Open cases of Letter that keep their version: 1")
 	p.refuseList(commune("a"), "{letter: {version: 3}}", "withdrawn by hand")
 	p.skipTo(3)
 	p.expect("a1 b1 c1")

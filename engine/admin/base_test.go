@@ -1,6 +1,7 @@
 package admin_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
 )
 
 type edit = func(*organisation.File)
@@ -46,61 +48,110 @@ func content(c *City) string {
 	})
 }
 
-// Two files from one export give what the same edits give one after the other, whether the second is loaded now or
-// for a date.
-func TestAStaleFileAppliesOnlyItsOwnChanges(t *testing.T) {
-	reopening := func(f *organisation.File) { f.Closures = nil }
-	for name, edits := range map[string][2]edit{
-		"a departure":          {leaving("binh"), withPhone("115")},
-		"a closure":            {closing(3), closing(4)},
-		"a reopened day":       {reopening, closing(4)},
-		"a title":              {titled("Town"), withPhone("115")},
-		"a title in the later": {withPhone("115"), titled("Town")},
-		"a name":               {named("Bình An"), withPhone("115")},
-		"a name in the later":  {withPhone("115"), named("Bình An")},
-		"an erased name":       {named(""), withPhone("115")},
-		"the same change":      {leaving("binh"), leaving("binh")},
+func TestAnExportIsRefusedOnceItsDistrictHasChanged(t *testing.T) {
+	for name, change := range map[string]edit{
+		"a departure":    leaving("binh"),
+		"a closure":      closing(3),
+		"a reopened day": func(f *organisation.File) { f.Closures = nil },
+		"a title":        titled("Town"),
+		"a name":         named("Bình An"),
+		"an erased name": named(""),
+		"the same edit":  withPhone("115"),
 	} {
-		inTurn := wardWithHistory(t)
-		inTurn.Load(editedFile(inTurn, edits[0]))
-		inTurn.Load(editedFile(inTurn, edits[1]))
-		for _, on := range []calendar.Date{0, inMarch(10)} {
-			c := wardWithHistory(t)
-			first, second := editedFile(c, edits[0]), editedFile(c, edits[1])
-			c.Load(first)
-			l, err := c.TryLoad(second, admin.LoadOptions{On: on})
-			Must(t, err)
-			Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 9)))
-			if got, want := content(c), content(inTurn); got != want || !strings.Contains(fmt.Sprint(l.Warnings), "has changed since") {
-				t.Errorf("%s, on %v: warnings %q\n%s\nwant\n%s", name, on, l.Warnings, got, want)
+		c := wardWithHistory(t)
+		stale := editedFile(c, withPhone("115"))
+		c.Load(editedFile(c, change))
+		want := content(c)
+
+		for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: April}} {
+			_, err := c.TryLoad(stale, o)
+			if !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), "export the file again") {
+				t.Errorf("after %s, loading with %+v = %v, want ErrConflict", name, o, err)
 			}
+		}
+		if got := content(c); got != want {
+			t.Errorf("after %s, the stale export changed the district to\n%s", name, got)
 		}
 	}
 }
 
-func TestAStaleFileThatConflictsIsRefused(t *testing.T) {
-	promotion := func(f *organisation.File) { f.Unit("desk").Head = "binh" }
-	merger := func(f *organisation.File) { f.Dissolve("desk", "office") }
-	for _, x := range []struct {
-		first, second edit
-		want          string
-	}{
-		{withPhone("113"), withPhone("115"), "the unit «desk»"},
-		{titled("Town"), titled("City"), "the district's title"},
-		{leaving("binh"), promotion, "the officer «binh»"},
-		{promotion, leaving("binh"), "the officer «binh»"},
-		{merger, withPhone("115"), "the unit «desk»"},
-		{withPhone("113"), func(f *organisation.File) { f.Base = "1-0123456789abcdef.0" }, "a restore has lost"},
+func TestAWardsExportStaysValidWhenItsProvinceChanges(t *testing.T) {
+	p, _ := newStandard(t)
+	exported, err := admin.For(p.InDistrict("a")).DistrictFile(t.Context())
+	Must(t, err)
+	p.adopt(admin.Adoption{Version: 2})
+	Must(t, ErrOf(admin.For(p.Client).CloseDays(t.Context(), stormIn(4, "province"))))
+
+	p.Load(edited(exported.File, "chi:", "cam:"))
+	p.expectLetter("a", 2, 11) // eight working days from 2 March, without the 4th
+}
+
+// interruptingStore runs a function just before the first record is appended.
+type interruptingStore struct {
+	store.Store
+	interrupt func()
+}
+
+func (s *interruptingStore) Append(ctx context.Context, district string, after int64, records []store.RegisterRecord) error {
+	if interrupt := s.interrupt; interrupt != nil {
+		s.interrupt = nil
+		interrupt()
+	}
+	return s.Store.Append(ctx, district, after, records)
+}
+
+func TestConcurrentClosuresAndStaffFilesKeepEachOther(t *testing.T) {
+	closeDay := func(p testProvince) { Must(t, ErrOf(admin.For(p.Client).CloseDays(t.Context(), stormIn(4, "a")))) }
+	hire := func(p testProvince) { p.Load(edited(commune("a"), "chi:", "cam:")) }
+	for name, order := range map[string][2]func(testProvince){
+		"the closure is overtaken":    {closeDay, hire},
+		"the staff file is overtaken": {hire, closeDay},
 	} {
-		c := wardWithHistory(t)
-		first, second := editedFile(c, x.first), editedFile(c, x.second)
-		c.Load(first)
-		for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: April}} {
-			if _, err := c.TryLoad(second, o); !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), x.want) {
-				t.Errorf("%+v: want %q: %v", o, x.want, err)
-			}
+		other := virtualProvince(t)
+		db := &interruptingStore{Store: other.Store}
+		slow := nodeOn(t, db)
+		db.interrupt = func() { order[1](other) }
+		order[0](slow)
+
+		exported, err := admin.For(other.InDistrict("a")).DistrictFile(t.Context())
+		Must(t, err)
+		if !strings.Contains(exported.File, "cam:") || !strings.Contains(exported.File, "2026-03-04") {
+			t.Errorf("%s: want both changes in\n%s", name, exported.File)
 		}
 	}
+}
+
+func TestAStaffFileDoesNotReopenAClosedDay(t *testing.T) {
+	member, _ := newStandard(t)
+	for file, p := range map[string]testProvince{commune("a"): virtualProvince(t), followingWard("a"): member} {
+		Must(t, ErrOf(admin.For(p.Client).CloseDays(t.Context(), stormIn(4, "a"))))
+		hired := edited(file, "chi:", "cam: [desk], chi:")
+
+		_, err := p.TryLoad(hired, admin.LoadOptions{On: dayAfter(1)})
+		wantText(t, fmt.Sprint(err), "the file omits days that are closed: 2026-03-04")
+		wantText(t, fmt.Sprint(p.Load(hired).Warnings), "stay closed, although the file omits them: 2026-03-04")
+		p.expectLetter("a", 1, 14) // nine working days from 2 March, without the 4th
+
+		p.Load(hired + dayOff(3))
+		p.expectLetter("a", 1, 15) // nor the 5th
+
+		ward := CityOf(t, p.Engine, p.Store)
+		ward.Client = p.InDistrict("a")
+		p.Load(editedFile(ward, func(f *organisation.File) { f.Closures = nil }))
+		p.expectLetter("a", 1, 11)
+		p.CheckAudit()
+	}
+}
+
+func TestAFileScheduledForANewDistrictKeepsLaterClosures(t *testing.T) {
+	p := virtualProvince(t)
+	Must(t, ErrOf(p.TryLoad(edited(commune("d"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(1)})))
+	p.Load(commune("d") + dayOff(3))
+	p.skipTo(2)
+
+	exported, err := admin.For(p.InDistrict("d")).DistrictFile(t.Context())
+	Must(t, err)
+	wantText(t, exported.File, "cam:", "2026-03-05")
 }
 
 func TestTheLaterAuthorIsToldOfAScheduledFile(t *testing.T) {
@@ -166,21 +217,5 @@ func TestAConflictWithAScheduledFileIsToldToItsAuthorAndRecorded(t *testing.T) {
 	Must(t, err)
 	if got := history.Changes[len(history.Changes)-2].Message; got != "their file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
 		t.Errorf("the record before the end of the plan: %s", got)
-	}
-}
-
-// Taking an edit out of a file that was loaded makes it equal to its base again, which asks for no change.
-func TestAFileThatIsLoadedAgainIsToldWhatStays(t *testing.T) {
-	c := wardWithHistory(t)
-	without := editedFile(c, withPhone("115"))
-	with := editedFile(c, func(f *organisation.File) { withPhone("115")(f); f.SetPost("desk", "cam", []string{"desk"}) })
-	c.Load(with)
-	if got := fmt.Sprint(c.Load(with).Warnings); strings.Contains(got, "the later changes") {
-		t.Errorf("the same file: %s", got)
-	}
-	got := fmt.Sprint(c.Load(without).Warnings)
-	if !strings.Contains(got, "the later changes to the officer «cam» stay") ||
-		!strings.Contains(got, "delete the line «base»") {
-		t.Errorf("without the officer: %s", got)
 	}
 }

@@ -42,16 +42,16 @@ func TestCounterHoursSurviveAnotherEditionOfTheCalendar(t *testing.T) {
 }
 
 // A calendar does not keep the way in which a file wrote its hours. That must not look like a later change of the hours.
-func TestAStaleFileChangesCounterHours(t *testing.T) {
+func TestAScheduledFileChangesCounterHours(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(editedFile(c, openUntil(12)))
-	stale := editedFile(c, openUntil(11))
+	Must(t, ErrOf(c.TryLoad(editedFile(c, openUntil(11)), admin.LoadOptions{On: inMarch(3)})))
 	c.Load(editedFile(c, closing(3)))
-	c.Load(stale)
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
 	wantCounterHours(c, "[08:00-11:00]")
 
-	stale = editedFile(c, closing(4))
+	Must(t, ErrOf(c.TryLoad(editedFile(c, closing(4)), admin.LoadOptions{On: inMarch(4)})))
 	c.Load(editedFile(c, openUntil(10)))
-	c.Load(stale)
+	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2)))
 	wantCounterHours(c, "[08:00-10:00]")
 }

@@ -51,6 +51,7 @@ func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 
 	load := call.newLoader(districts.LoadOptions{Joins: true}, req.DryRun, req.Progress)
 	load.check = call.checkJoining
+	load.edit = func(export []byte) []byte { return export } // the option Joins makes the whole change
 	doc, err := load.run(ctx, files)
 	for i := range doc.Districts {
 		doc.Districts[i].warnOfDropped(call.Lang)

@@ -152,7 +152,14 @@ func TestAMembersStaffChangesUndoNothingOfTheProvince(t *testing.T) {
 	Must(t, ErrOf(admin.For(c.AsOfficer("delta", "son")).CloseDays(t.Context(), stormIn(4, "reed"))))
 
 	leave := `leave: [{officer: son, from: "2026-03-05", to: "2026-03-06"}]`
-	Must(t, ErrOf(loadOwn(c, "reed", earlier+leave, admin.LoadOptions{})))
+	if _, err := loadOwn(c, "reed", earlier+leave, admin.LoadOptions{}); !errors.Is(err, errs.ErrConflict) {
+		t.Errorf("loading an export from before the storm = %v, want ErrConflict", err)
+	}
+	reopening := Replaced(exportOf(c, "reed"), "2026-03-04", "2026-03-07")
+	if _, err := loadOwn(c, "reed", reopening, admin.LoadOptions{}); !errors.Is(err, errs.ErrDenied) {
+		t.Errorf("moving the storm day = %v, want ErrDenied", err)
+	}
+	Must(t, ErrOf(loadOwn(c, "reed", reed+leave, admin.LoadOptions{})))
 	wantDue(17)
 
 	own := admin.For(c.AsOfficer("reed", "son"))
@@ -213,7 +220,7 @@ func TestJoiningMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
 		"due date": delta + stormDay,
 		"«Clerk»":  Replaced(delta, "clerk: desk", "clerk: back"),
 	} {
-		c.Load(province)
+		c.LoadReopening(province)
 		err := join()
 		if !errors.Is(err, errs.ErrInvalid) {
 			t.Fatalf("Join = %v, want a refusal that mentions %s", err, want)
@@ -221,7 +228,7 @@ func TestJoiningMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
 		wantText(t, err.Error(), want)
 	}
 
-	c.Load(delta)
+	c.LoadReopening(delta)
 	c.Load(isle + stormDay)
 	Must(t, join())
 	Must(t, join())

@@ -212,8 +212,12 @@ func (p *province) adopt(s step) {
 	if errors.Is(err, errs.ErrInvalid) && !slices.ContainsFunc(p.model.liveWards(), wouldRun) {
 		return // higher versions hide it everywhere
 	}
+	next := adoptionModel{version: s.number("version"), from: from, wards: wards}
+	if errors.Is(err, errs.ErrInvalid) && p.model.blocksSchedule(next, p.now) {
+		return
+	}
 	p.check(err)
-	p.model.adopt(adoptionModel{version: s.number("version"), from: from, wards: wards}, p.now)
+	p.model.adopt(next, p.now)
 }
 
 func (p *province) withdraw(s step) {

@@ -146,6 +146,26 @@ func (m *standardModel) adopt(next adoptionModel, now time.Time) {
 	m.adoptions = append(m.adoptions, next)
 }
 
+// blocksSchedule reports whether next would start before a lower version that is scheduled, and so keep that version
+// from starting in a member or in a ward that is yet to be founded.
+func (m *standardModel) blocksSchedule(next adoptionModel, now time.Time) bool {
+	after := standardModel{adoptions: slices.Clone(m.adoptions)}
+	after.adopt(next, now)
+	wards := []*wardModel{{}}
+	for _, name := range filter(m.liveWards(), m.isMember) {
+		wards = append(wards, m.wards[name])
+	}
+
+	return slices.ContainsFunc(m.adoptions, func(scheduled adoptionModel) bool {
+		at := scheduled.from
+		isBlockedIn := func(ward *wardModel) bool {
+			wouldStart := m.running(ward, at) > m.running(ward, at.Add(-time.Second))
+			return wouldStart && after.running(ward, at) > m.running(ward, at)
+		}
+		return at.After(next.from) && slices.ContainsFunc(wards, isBlockedIn)
+	})
+}
+
 // withdraw gives an end to the adoptions of a version.
 func (m *standardModel) withdraw(version int, until, now time.Time) {
 	for i, a := range m.adoptions {

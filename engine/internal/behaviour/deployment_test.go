@@ -245,6 +245,82 @@ func TestDeploymentWaitsForTheLegalDate(t *testing.T) {
 	})
 }
 
+func TestDeploymentYieldsToAVersionScheduledByHand(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		Must(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(1, 2)), On: April}))
+		const want = "version 2 of «Licence» is scheduled for 01/04/2026"
+		wantInvalid(d.T, d.load(d.files(2, 3), admin.LoadOptions{}), want)
+		d.start(d.files(2, 3), 1, want)
+
+		Must(d.T, d.city.Advance(d.Context(), Monday.AddDate(0, 1, 0)))
+		d.wantVersion(2)
+	})
+}
+
+func TestDeploymentOverridesItsOwnScheduleWithAWarning(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		d.start(d.files(2, 2, "[An act]", `[An act], from: "2026-12-01"`), 1, "takes effect later")
+		wantInvalid(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(3, 3))}), "is scheduled for 01/12/2026")
+		d.start(d.files(3, 3), 3, "version 2 of «Licence» was to take effect on 01/12/2026")
+		d.start(d.files(3, 3), 3, "")
+	})
+}
+
+func TestDeploymentKeepsAScheduledRepeal(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Withdraw: true, On: April}))
+		d.start(d.files(2, 2), 2, "still withdrawn from 01/04/2026")
+		d.start(d.files(3, 2), 2, "")
+
+		Must(d.T, d.city.Advance(d.Context(), Monday.AddDate(0, 1, 0)))
+		d.start(d.files(4, 2), 0, "withdrawn by hand")
+	})
+}
+
+// wantClosed checks whether the borough is closed on 16 November 2026.
+func (d *deployment) wantClosed(want bool) {
+	d.Helper()
+	cal, err := d.city.InDistrict("borough").Calendar(d.Context(), "")
+	Must(d.T, err)
+	if got := cal.Hours(calendar.DateOf(2026, 11, 16)) == nil; got != want {
+		d.Errorf("16 November is closed: %t, want %t", got, want)
+	}
+}
+
+// closesNovember16 is the edit that adds a closure to the keeper's file.
+var closesNovember16 = []string{"revision:", "closures: [{date: '2026-11-16', title: Storm}]\nrevision:"}
+
+func TestDeploymentReopensADayOnlyThroughAnExport(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		d.start(d.files(2, 1, closesNovember16...), 1, "")
+		d.start(d.files(3, 1), 1, "stay closed, although the file omits them: 2026-11-16")
+		// A program's file is no export, even if it was once copied from one.
+		d.start(d.files(4, 1, "revision:", "base: 9-0123456789abcdef.5edd68b9\nrevision:"), 1, "stay closed")
+		d.wantClosed(true)
+
+		exported, err := admin.For(d.city.InDistrict(d.keeper)).DistrictFile(d.Context())
+		Must(d.T, err)
+		file := source.District("", []byte(exported.File)).File
+		file.Closures = nil
+		Must(d.T, ErrOf(d.city.TryLoad(string(source.FormatDistrict(file)), admin.LoadOptions{})))
+		d.start(d.files(5, 1), 1, "")
+		d.wantClosed(false)
+	})
+}
+
+func TestDeploymentStartsWithACalendarThatEndsBeforeAnOmittedClosure(t *testing.T) {
+	forEachKeeper(t, func(d *deployment) {
+		d.start(d.files(2, 1, closesNovember16...), 1, "")
+		d.start(d.files(3, 1, "2026-12-31", "2026-10-31"), 1, "")
+
+		// A district with cases keeps its longer calendar, and so its closure.
+		d.start(d.files(4, 1, closesNovember16...), 1, "")
+		Must(d.T, ErrOf(d.city.AsOfficer("borough", "alice").OpenCase(d.Context(), engine.Opening{Procedure: "licence"})))
+		d.start(d.files(5, 1, "2026-12-31", "2026-10-31"), 1, "must still cover")
+		d.wantClosed(true)
+	})
+}
+
 func TestDeploymentByHandMayBeScheduled(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		on := calendar.Zone{}.DateOf(Monday) + 3

@@ -24,16 +24,9 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 		return nil
 	}
 
-	base := adopted
-	if file.standard != nil {
-		base = file.standard.base
-	}
-	if base == nil {
-		named, _, err := svc.findBaseCalendar(file.File, local)
-		if err != nil {
-			return err
-		}
-		base = new(named.Data())
+	base, err := svc.baseCalendar(file, local, adopted)
+	if err != nil {
+		return err
 	}
 
 	var inForce *calendar.Calendar

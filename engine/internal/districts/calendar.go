@@ -208,6 +208,25 @@ func (svc *Service) loadCalendar(
 	return cal, kept, nil
 }
 
+// baseCalendar returns the calendar to which a file adds its own hours and closures: that of its province, or else
+// adopted, or else the one that the file names.
+func (svc *Service) baseCalendar(
+	file *checkedFile, local source.Lookup, adopted *calendar.Data,
+) (*calendar.Data, error) {
+	if file.standard != nil {
+		return file.standard.base, nil
+	}
+	if adopted != nil {
+		return adopted, nil
+	}
+
+	named, _, err := svc.findBaseCalendar(file.File, local)
+	if err != nil {
+		return nil, err
+	}
+	return new(named.Data()), nil
+}
+
 // findBaseCalendar returns the base calendar that a district file names. isOwn reports that the calendar is beside
 // this file or was beside an earlier one, and so does not come from Config.Calendars.
 func (svc *Service) findBaseCalendar(

@@ -241,7 +241,8 @@ func (p *Plan) fileWith(text []byte) source.File {
 // options returns how the plan's file is loaded, once it has been merged with the register at a position.
 func (p *Plan) options(position int64) LoadOptions {
 	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
-	opts.isForecast = p.Base != nil && position == 0
+	opts.isMerged = p.Base != nil
+	opts.isForecast = opts.isMerged && position == 0
 	return opts
 }
 
@@ -494,6 +495,24 @@ func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, c
 		return after, conflicts, err
 	}
 	return mergeFiles(organisation.MergeYielding, p.Base, p.File, current)
+}
+
+// mergeFiles applies merge and [organisation.Conflicts] to three texts. Parsing all three makes equal values look
+// alike. It returns the conflicts even if merge fails.
+func mergeFiles(
+	merge func(base, edited, current *organisation.File) (*organisation.File, error),
+	baseText, editedText, currentText []byte,
+) (merged *organisation.File, conflicts []i18n.Text, err error) {
+	base := source.District("", baseText).File
+	edited := source.District("", editedText).File
+	current := source.District("", currentText).File
+
+	conflicts = organisation.Conflicts(base, edited, current)
+	merged, err = merge(base, edited, current)
+	if err != nil {
+		return nil, conflicts, errs.Invalid(err)
+	}
+	return merged, conflicts, nil
 }
 
 // overrides reports whether the plan's author was warned of all the conflicts.

@@ -28,11 +28,10 @@ type State struct {
 	Position int64
 	At       time.Time
 	Head     [32]byte
-	// Changed, ChangedAt and ChangedHash are the position, instant and hash of the last record that is more than evidence.
+	// Changed and ChangedAt are the position and instant of the last record that is more than evidence.
 	// No later one concerns a case.
-	Changed     int64
-	ChangedAt   time.Time
-	ChangedHash [32]byte
+	Changed   int64
+	ChangedAt time.Time
 	// Revision is the highest that a file of the district has had, or 0.
 	Revision int
 	// Title is the district's latest title, or its id if its file gives none.
@@ -231,7 +230,6 @@ func (s *State) advanceTo(rec *Record) {
 	if !isEvidence(rec.Kind) {
 		s.Changed = rec.Position
 		s.ChangedAt = rec.At
-		s.ChangedHash = rec.Hash
 	}
 }
 

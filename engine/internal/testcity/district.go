@@ -105,6 +105,16 @@ func (c *City) Load(text string) admin.DistrictEffect {
 	return loaded
 }
 
+// LoadReopening is Load for a file that omits closures in order to reopen their days. Only an export can do that, so it
+// gives the file the base of its district's current export.
+func (c *City) LoadReopening(text string) admin.DistrictEffect {
+	c.T.Helper()
+	district := source.District("", []byte(text)).District
+	exported, err := admin.For(c.Operator().InDistrict(district)).DistrictFile(c.T.Context())
+	Must(c.T, err)
+	return c.Load(text + "\nbase: " + exported.Base + "\n")
+}
+
 // TryLoad loads the file of any district as the operator, and returns the error of [admin.Client.LoadDistricts].
 func (c *City) TryLoad(text string, o admin.LoadOptions) (admin.DistrictEffect, error) {
 	loaded, err := admin.For(c.InDistrict("")).LoadDistricts(c.T.Context(), []source.File{DistrictFile(text)}, o)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
@@ -76,7 +77,7 @@ func Adopt(req *ui.Request) error {
 	err = RollOut(req, &page.RolloutPart, &form, adoption)
 	switch {
 	case IsRolloutRefusal(err):
-		status, page.Notice = req.Rejection(err)
+		status, page.Notice = RolloutRejection(req, err)
 	case err != nil:
 		return err
 	default: // Stale is nil unless RollOut has turned a confirmation down
@@ -139,6 +140,17 @@ func IsRolloutRefusal(err error) bool {
 		errors.Is(err, errs.ErrDenied) ||
 		errors.Is(err, errs.ErrNotFound) ||
 		errors.Is(err, errs.ErrUnavailable)
+}
+
+// RolloutRejection is [ui.Request.Rejection] with a line for each reason why an adoption is refused.
+func RolloutRejection(req *ui.Request, err error) (int, *ui.Banner) {
+	status, notice := req.Rejection(err)
+	heading, reasons, _ := strings.Cut(req.ReasonOf(err), "\n")
+	notice.Text = ui.Sentence(heading)
+	for reason := range strings.Lines(reasons) {
+		notice.Lines = append(notice.Lines, ui.Sentence(strings.TrimSpace(reason)))
+	}
+	return status, notice
 }
 
 // RollOut previews an adoption. It makes it only if the form is valid and confirms that preview.
@@ -324,7 +336,8 @@ func addOutcome(req *ui.Request, part *RolloutPart, adoption *admin.Adoption, ef
 	}
 
 	for _, left := range render.EffectVersions(inForce) {
-		if left.OpenCases > 0 && left.To != 0 {
+		isReplaced := left.From != 0 && left.To != 0 && left.From != left.To
+		if isReplaced && left.OpenCases > 0 {
 			link := migrationLink(req, left.Procedure, left.From, left.To)
 			link.Title += ": " + left.Title
 			part.Migrations = append(part.Migrations, link)

@@ -210,7 +210,7 @@ func TestAdministratorsKeepEachOthersChanges(t *testing.T) {
 	act.expect(act.post("lan", "/admin/closure", form), http.StatusOK, "Sẽ thay đổi")
 	old := act.get("lan", "/admin/district.yaml").Body.String()
 	act.change("/admin/closure", form)
-	act.expect(act.post("lan", "/admin/file", url.Values{"upload": {old}}), http.StatusOK, "đã thay đổi sau khi xuất tệp này", "Không có gì thay đổi")
+	act.expect(act.post("lan", "/admin/file", url.Values{"upload": {old}}), http.StatusConflict, "đã thay đổi sau khi xuất tệp này", "xuất lại tệp")
 }
 
 func TestAChangeOutlivesItsSession(t *testing.T) {

@@ -1,0 +1,97 @@
+package districts
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"slices"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// An export is a district file that was written from the register, and has the key base to prove it. The author of an
+// export has seen the whole district, so whatever the export omits was removed on purpose. Any other file may be older
+// than the latest changes.
+
+// fileBase returns the base of an export, which is a digest of its content. A change that the file does not show, such
+// as a province's holiday in the file of a ward, therefore leaves an export valid.
+//
+// The digest covers the register's salted commitments in place of the officers' names, so that it cannot reveal a name
+// that is erased later.
+func fileBase(file *organisation.File, names register.Names) string {
+	content := []any{file.District, file.Title, file.Calendar, file.Overrides(), file.Facts(), names}
+	sum := sha256.Sum256([]byte(jsonOf(content)))
+	return hex.EncodeToString(sum[:16])
+}
+
+// checkBase returns ErrConflict if file is an export of a district that has changed since. For a current export it sets
+// opts.Position, so that the load also notices a concurrent change.
+func (svc *Service) checkBase(ctx context.Context, file source.File, opts *LoadOptions) error {
+	edited := source.District(file.Name, file.Text)
+	if edited.Base == "" || edited.District == "" {
+		return nil
+	}
+
+	current, position, err := svc.CurrentFile(ctx, edited.District)
+	if errors.Is(err, errs.ErrNotFound) { // the export creates the district in this database
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if current.Base != edited.Base {
+		return errs.New(errs.ErrConflict,
+			"%v has changed since this file was exported; export the file again, and repeat your edits in the new copy",
+			svc.DistrictTitle(ctx, edited.District))
+	}
+
+	opts.Position = position
+	return nil
+}
+
+// keepClosures adds to a file the closures of its district that the file omits, with a warning. Only an export may
+// reopen a day, because otherwise an old staff file would remove a storm day and move due dates. base is the calendar
+// on which the file builds; a closure outside its range cannot be kept.
+//
+// A file that is being scheduled is refused instead, because its text is stored and would reopen the days on its date.
+func (o *organisations) keepClosures(file *checkedFile, base *calendar.Data) error {
+	isExport := file.Base != "" && !file.opts.IgnoresBase
+	state := o.register(file.District)
+	if isExport || file.opts.isMerged || state == nil {
+		return nil
+	}
+	current, err := overridesOf(state)
+	if err != nil {
+		return err
+	}
+	file.checkedOverrides = state.LatestOverrides()
+
+	var omitted []calendar.Date
+	for _, closure := range current.Overrides.Closures {
+		isListed := slices.ContainsFunc(file.Closures, func(c calendar.Closure) bool { return c.Date == closure.Date })
+		if !isListed && base.From <= closure.Date && closure.Date <= base.To {
+			file.Closures = append(file.Closures, closure)
+			omitted = append(omitted, closure.Date)
+		}
+	}
+	if len(omitted) == 0 {
+		return nil
+	}
+
+	slices.Sort(omitted)
+	if file.opts.On != 0 {
+		return file.refusal("closures", i18n.T(
+			"the file omits days that are closed: %s; add them to the file, or schedule an edited export instead",
+			joinDates(omitted)))
+	}
+	file.warnOfKept("closures", i18n.T(
+		"these days stay closed, although the file omits them: %s; to reopen a day, use the page Admin, or remove the day from a new export",
+		joinDates(omitted)))
+	return nil
+}
