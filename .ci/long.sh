@@ -115,7 +115,7 @@ failover() {
     fi
   done
   say "a province under Patroni"
-  go build -o .cache/failover/motcua ./cmd/motcua
+  CGO_ENABLED=0 go build -o .cache/failover/motcua ./cmd/motcua # static, because the containers have another C library
   "${as[@]}" cmd/motcua/testdata/failover.sh .cache/failover/motcua
   skip "Patroni's watchdog: containers have none"
 }
