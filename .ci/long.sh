@@ -139,7 +139,7 @@ samples() {
   say "the real documents in $MOTCUA_SHARED"
   # Each package has a run of its own, so that the run fails if the tests in a browser skip themselves.
   for package in $(git grep --untracked -l '^func TestSample' -- '*_test.go' | xargs -n 1 dirname | sort -u); do
-    MOTCUA_EVERY_HOUR=1 run_tests -run '^TestSample' "./$package"
+    MOTCUA_EVERY_HOUR=1 MOTCUA_TEST_PROVINCE=1 run_tests -run '^TestSample' "./$package"
   done
 }
 
