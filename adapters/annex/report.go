@@ -27,6 +27,8 @@ type Report struct {
 	Doubts []Doubt `json:"doubts"`
 	// LeftOut lists the parts of the file that did not become procedures.
 	LeftOut []LeftOut `json:"left_out"`
+	// IgnoredColumns has the headings of the columns of a catalogue sheet that were not read.
+	IgnoredColumns []string `json:"ignored_columns,omitempty"`
 
 	// Worksheet is complete, and shows the open doubts in its rows. It is nil for a catalogue sheet.
 	Worksheet *Worksheet `json:"-"`
@@ -280,6 +282,9 @@ func (r *Report) Text(lang i18n.Lang) string {
 		out.say("line %d: left out: %s", left.Line, left.Why)
 	}
 	out.unlisted(len(r.LeftOut))
+	if len(r.IgnoredColumns) > 0 {
+		out.say("%s «%s».", i18n.T("Columns that were not read:"), strings.Join(r.IgnoredColumns, "», «"))
+	}
 
 	if len(r.Actors) > 0 {
 		out.paragraph("Who acts:")

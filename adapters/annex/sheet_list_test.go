@@ -1,0 +1,169 @@
+package annex
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Parts of an invented list, with the headings that decisions print.
+const (
+	printedHeading = "STT;Mã TTHC;Tên thủ tục hành chính;Thời hạn giải quyết;Cơ quan thực hiện;Phí, lệ phí (nếu có)\n"
+	digRow         = "1;1.900004;Đào giếng;10 ngày làm việc;Phòng Kinh tế;Không\n"
+	fillRow        = "2;1.900005;Lấp giếng;05 ngày làm việc;Phòng Kinh tế;20.000 đồng\n"
+	dredgeRow      = "3;1.900006;Nạo vét giếng;03 ngày làm việc;Phòng Kinh tế;Không\n"
+)
+
+// readList imports a list in English.
+func readList(t *testing.T, content string, opts Options) *Report {
+	t.Helper()
+	opts.Lang = i18n.EN
+	report, err := Read(t.Context(), []byte(content), opts)
+	must(t, err)
+	if report.Worksheet != nil {
+		t.Fatalf("the list was read as an annex:\n%s", content)
+	}
+	return report
+}
+
+// wantRows checks the titles of the imported procedures, and how each report of a row that was left out begins. Such a
+// report has the form "LINE: REASON".
+func wantRows(t *testing.T, report *Report, titles string, leftOut ...string) {
+	t.Helper()
+	var imported, reported []string
+	for _, p := range report.Procedures {
+		imported = append(imported, p.Title)
+	}
+	for _, left := range report.LeftOut {
+		reported = append(reported, fmt.Sprintf("%d: %s", left.Line, left.Why))
+	}
+	if strings.Join(imported, ", ") != titles || !slices.EqualFunc(reported, leftOut, strings.HasPrefix) {
+		t.Errorf("imported %q and left out %q, want %q and %q", imported, reported, titles, leftOut)
+	}
+}
+
+func TestPublishedListIsNotReadAsSteps(t *testing.T) {
+	const list = `Stt;Mã TTHC;Tên thủ tục hành chính;Thời hạn giải quyết;Địa điểm thực hiện;Cơ quan thực hiện;Phí, lệ phí;Căn cứ pháp lý
+1;1.900004;Cấp phép đào giếng;10 ngày làm việc;Trung tâm Phục vụ hành chính công;Phòng Kinh tế;Không;Nghị định 1
+2;1.900005;Gia hạn phép đào giếng;05 ngày làm việc;Trung tâm Phục vụ hành chính công;Phòng Kinh tế;Không;Nghị định 1
+3;1.900006;Cấp lại phép đào giếng;03 ngày làm việc;Trung tâm Phục vụ hành chính công;Phòng Kinh tế;Không;Nghị định 1
+`
+	report := checkSheet(t, []byte(list))
+	wantRows(t, report, "Cấp phép đào giếng, Gia hạn phép đào giếng, Cấp lại phép đào giếng")
+	wantParts(t, allTexts(report), "within: 10 ngày làm việc", "within: 05 ngày làm việc", "within: 03 ngày làm việc")
+	wantParts(t, []byte(report.Text(i18n.EN)), "Columns that were not read: «Địa điểm thực hiện», «Căn cứ pháp lý».")
+}
+
+func TestListHeadingsAreMatchedByTheirBeginning(t *testing.T) {
+	for _, heading := range []string{
+		"TT;Mã hồ sơ TTHC;Tên TTHC;Thời hạn giải quyết;Cơ quan thực hiện;Phí, lệ phí\n",
+		"Số TT;MÃ SỐ THỦ TỤC;TÊN THỦ TỤC HÀNH CHÍNH;THỜI GIAN GIẢI QUYẾT;Đơn vị thực hiện;Lệ phí (đồng)\n",
+		"DANH MỤC THỦ TỤC HÀNH CHÍNH\n" + strings.Repeat("Một đoạn văn.\n", 400) + printedHeading + "(1);(2);(3);(4);(5);(6)\n",
+	} {
+		report := readList(t, heading+"I;Lĩnh vực thủy lợi\n"+digRow+fillRow, Options{})
+		wantRows(t, report, "Đào giếng, Lấp giếng")
+		wantParts(t, allTexts(report), "code: [1.900005]", "fee: 20.000 đồng", "officer@kinh_te")
+	}
+}
+
+func TestListTakesTheCodeFromTheTitle(t *testing.T) {
+	report := readList(t, `Tên TTHC;Thời hạn giải quyết;Phí, lệ phí
+Đào giếng (1.900004.000.00.00.H99);10 ngày làm việc;Không
+Lấp giếng / 1.900005;5 ngày làm việc;Không
+"1.900006 -
+Nạo vét giếng";3 ngày làm việc;Không
+Khoan giếng (1.900007, 1.900008);3 ngày làm việc;Không
+Xây bể;3 ngày làm việc;Không
+Xây kè
+`, Options{Division: "Phòng Kinh tế"})
+	wantRows(t, report, "Đào giếng, Lấp giếng, Nạo vét giếng",
+		"5: the row has several national codes", "6: the row has no national code", "7: the row has no national code")
+	wantParts(t, allTexts(report), "code: [1.900004]", "code: [1.900005]", "code: [1.900006]")
+}
+
+func TestDivisionOptionOnlySuppliesAMissingDivision(t *testing.T) {
+	list := printedHeading + digRow +
+		strings.Replace(fillRow, "Phòng Kinh tế", "UBND cấp xã", 1) + strings.Replace(dredgeRow, "Phòng Kinh tế", "", 1)
+	wantRows(t, readList(t, list, Options{}), "Đào giếng", "3: no division is named", "4: no division is named")
+
+	report := readList(t, list, Options{Division: "Văn phòng"})
+	wantRows(t, report, "Đào giếng, Lấp giếng, Nạo vét giếng")
+	again := Options{Division: "Phòng Văn hóa - Xã hội"}
+	for i, owner := range []string{"officer@kinh_te", "officer@van_phong", "officer@van_phong"} {
+		wantParts(t, report.Procedures[i].Text, owner)
+		again.Catalogue.add(report.Procedures[i].Text, 2, true)
+	}
+	wantParts(t, []byte(readList(t, list, again).Text(i18n.EN)), "Written: 0. Unchanged: 3.")
+}
+
+func TestListImportsOnlyTheRowsOfOneLevel(t *testing.T) {
+	for name, list := range map[string]string{
+		"inside the table": printedHeading + "A;THỦ TỤC HÀNH CHÍNH CẤP TỈNH\n" + digRow + "B;Cấp xã (01 thủ tục)\n" + fillRow,
+		"above the tables": "A. DANH MỤC CẤP TỈNH\n" + printedHeading + digRow + "B. DANH MỤC CẤP XÃ\n" + printedHeading + fillRow,
+	} {
+		t.Run(name, func(t *testing.T) {
+			line := strings.Count(list, "\n")
+			wantRows(t, readList(t, list, Options{}), "Lấp giếng", "3: the row is of the provincial level")
+			wantRows(t, readList(t, list, Options{Level: province}), "Đào giếng", fmt.Sprint(line, ": the row is of the commune level"))
+		})
+	}
+
+	wantRows(t, readList(t, "DANH MỤC CẤP TỈNH, CẤP XÃ\n"+printedHeading+digRow, Options{}), "Đào giếng")
+	wantRows(t, readList(t, "CẤP HUYỆN\n"+printedHeading+digRow, Options{}), "", "3: the row is of the former district level")
+}
+
+func TestRepealedProcedureIsNeverImported(t *testing.T) {
+	const (
+		top           = "DANH MỤC THỦ TỤC HÀNH CHÍNH MỚI BAN HÀNH, SỬA ĐỔI, BÃI BỎ\n" + printedHeading + digRow
+		repealHeading = "STT;Mã TTHC;Tên thủ tục hành chính;Tên văn bản quy định việc bãi bỏ\n"
+		repealRow     = "1;1.900005;Lấp giếng;Nghị định 2\n"
+	)
+	for name, test := range map[string]struct{ rest, want string }{
+		"own headings":       {repealHeading + repealRow, "5: according to row 4 the procedure is repealed"},
+		"unmarked headings":  {"STT;Mã TTHC;Tên TTHC;Căn cứ\n" + repealRow, "5: the row is not under headings"},
+		"section":            {"B;Thủ tục hành chính bị bãi bỏ\n" + fillRow, "5: according to row 4"},
+		"numbered section":   {"2;Thủ tục bãi bỏ\n" + fillRow, "5: according to row 4"},
+		"section with count": {"2;Thủ tục bãi bỏ;01 thủ tục\n" + fillRow, "5: according to row 4"},
+		"repeated headings":  {"II. DANH MỤC TTHC BÃI BỎ\n" + printedHeading + fillRow, "6: according to row 4"},
+		"sector below":       {"B;BÃI BỎ\nI;LĨNH VỰC MÔI TRƯỜNG, NÔNG THÔN MỚI\n" + fillRow, "6: according to row 4"},
+		"level below":        {"B;BÃI BỎ\nI;DANH MỤC CẤP XÃ\n" + fillRow, "6: according to row 4"},
+		"amending decree":    {"B. TTHC bãi bỏ theo Nghị định sửa đổi\n" + fillRow, "5: according to row 4"},
+		"replaced":           {"B. TTHC BỊ THAY THẾ\n" + fillRow, "5: according to row 4"},
+		"remark in a cell":   {strings.Replace(fillRow, "20.000 đồng", "Bãi bỏ theo Quyết định 5", 1), "4: according to row 4"},
+		"remark after title": {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng (đã bãi bỏ)", 1), "4: according to row 4"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantRows(t, readList(t, top+test.rest, Options{}), "Đào giếng", test.want)
+
+			// Nor may the row amend a published procedure, for which it would need no time limit.
+			opts := Options{}
+			opts.Catalogue.add(readList(t, printedHeading+fillRow, opts).Procedures[0].Text, 2, true)
+			wantRows(t, readList(t, top+test.rest, opts), "Đào giếng", test.want)
+		})
+	}
+}
+
+func TestProceduresInForceAreImportedBesideRepeals(t *testing.T) {
+	list := "Điều 2. Bãi bỏ Quyết định số 3 về thủ tục cấp tỉnh.\n" + printedHeading +
+		strings.Replace(digRow, "Đào giếng", "Hủy bỏ giấy phép đào giếng", 1) +
+		"B;TTHC BỊ BÃI BỎ\n" + fillRow + "C;TTHC ĐƯỢC SỬA ĐỔI, BỔ SUNG\n" + dredgeRow
+	wantRows(t, readList(t, list, Options{}), "Hủy bỏ giấy phép đào giếng, Nạo vét giếng", "5: according to row 4")
+}
+
+func TestListWithTwoColumnsOfOneKindIsReported(t *testing.T) {
+	const list = "Mã TTHC;Tên TTHC được thay thế;Tên TTHC thay thế;Thời hạn;Phí\n1.900004;Đào ao;Đào giếng;3 ngày;Không\n"
+	wantRows(t, readList(t, list, Options{Division: "Phòng Kinh tế"}), "",
+		"2: the columns «Tên TTHC được thay thế» and «Tên TTHC thay thế» are of the same kind")
+}
+
+func TestAnnexThatBeginsWithAListIsReadForItsSteps(t *testing.T) {
+	report, err := Read(t.Context(), []byte(printedHeading+digRow+"\n"+goats), Options{Lang: i18n.EN})
+	must(t, err)
+	if report.Worksheet == nil {
+		t.Fatal("the annex was read as a list")
+	}
+	wantParts(t, allTexts(report), "Kiểm đếm đàn dê")
+}
