@@ -29,6 +29,7 @@ type adoptPage struct {
 	Notice    *ui.Banner
 	On        *forms.Input
 	LeftOut   *forms.Input // nil unless the subject is a batch
+	Schedule  *Schedule    // nil unless the subject is one procedure, of which a version is scheduled
 }
 
 // RolloutPart is the questions of an adoption, with its preview or its result.
@@ -82,6 +83,15 @@ func Adopt(req *ui.Request) error {
 		return err
 	default: // Stale is nil unless RollOut has turned a confirmation down
 		page.Notice = page.Stale
+	}
+
+	// The schedule is read after the adoption, so that it leads on to a version that is still to be put in force.
+	if adoption.Procedure != "" && !page.Withdraws {
+		all, err := req.Client.Procedures(req.Ctx())
+		if err != nil {
+			return err
+		}
+		page.Schedule = NewSchedule(req, &all, adoption.Procedure)
 	}
 	return req.Render(status, "catalogue/adopt.html", page)
 }

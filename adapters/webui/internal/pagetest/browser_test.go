@@ -82,6 +82,7 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 		"/city",
 		"/procedures/permit",
 		"/?tab=unit",
+		p.editorWithFile(permit),
 		"/editor?from=permit",
 		"/editor/walk?from=permit",
 	}
@@ -166,6 +167,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 		"/cases?q=nguyen",
 		"/city",
 		"/procedures/permit",
+		p.editorWithFile(permit),
 		"/editor?from=permit",
 		"/editor/walk?from=permit",
 		"/planted",

@@ -52,7 +52,7 @@ func TestEditorSaysWhatTheLinterSays(t *testing.T) {
 	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "Tên thủ tục, dự thảo phiên bản 1")
 	page := p.get("an", "/editor?from=permit")
 	p.expect(page, 200, "version: 2", "<b>Cấp giấy phép</b> phải xong trong <b>5 ngày làm việc</b>, qua 2 bước")
-	broken := formOf(page, nil)
+	broken := formOf(page, url.Values{"show": {"file"}})
 	broken.Set("text", strings.ReplaceAll(strings.Replace(broken.Get("text"), "to: sign}", "to: nowhere}", 1), "\n", "\r\n"))
 	page = p.submit("an", "/editor", broken)
 	p.expect(page, 200, "lỗi phải sửa", `<a href="#L23" data-at="23 59">Dòng 23, cột 59</a> `, `<li id="L23">`, "nowhere")
