@@ -3,7 +3,7 @@
 # whoever asks later is shown as late (indicator improper-supplement).
 language: 1
 procedure: alcohol-retail-licence
-version: 3
+version: 4
 code: "2.000620"
 title: Cấp giấy phép bán lẻ rượu | Licence to sell alcohol by retail
 sector: Lưu thông hàng hóa trong nước | Domestic trade
@@ -37,7 +37,7 @@ documents:
     title: Hợp đồng hoặc thư xác nhận của nhà cung cấp | Contract or letter of a supplier
     help: "Của thương nhân sản xuất, phân phối hoặc bán buôn rượu. | From a producer, distributor or wholesaler of spirits."
 data:
-  shop_name: {type: string, max: 200, title: Tên cửa hàng | Name of the shop,
+  shop_name: {type: string, search: true, max: 200, title: Tên cửa hàng | Name of the shop,
     help: "Tên ghi trên biển hiệu, sẽ in vào giấy phép. | The name on the sign, which the licence will show."}
   applicant_name: {type: string, personal: true, max: 100, title: Họ tên người nộp | Name of the applicant,
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}

@@ -2,7 +2,7 @@
 # Household business: a corrected dossier is counted again from the beginning, as a new run of the same clock.
 language: 1
 procedure: household-business
-version: 3
+version: 4
 code: "1.001612"
 title: Đăng ký thành lập hộ kinh doanh | Registration of a household business
 sector: Hộ kinh doanh | Household businesses
@@ -35,7 +35,7 @@ documents:
 data:
   owner_name: {type: string, personal: true, max: 100, title: Họ tên chủ hộ | Name of the owner,
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
-  business_name: {type: string, max: 200, title: Tên hộ kinh doanh | Name of the business,
+  business_name: {type: string, search: true, max: 200, title: Tên hộ kinh doanh | Name of the business,
     help: "Gồm cụm từ «Hộ kinh doanh» và tên riêng của hộ. | The words «Hộ kinh doanh», followed by the name that you choose."}
   capital: {type: money, min: 1, title: Vốn kinh doanh | Capital,
     help: "Tổng số vốn do chủ hộ tự kê khai, tính bằng đồng. | The whole capital in đồng, as the owner declares it."}

@@ -99,6 +99,8 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	}
 	plot := func(value string) view.Query { return view.Query{Values: map[string]string{"plot": value}} }
 	check(view.Query{Text: "elm la"}, lane, laneEnd)
+	check(view.Query{Text: "lane end"}, laneEnd)
+	check(view.Query{Text: "lane"}, lane)
 	check(plot("Elm Lane"), lane)
 	check(plot("elm lane"))
 	check(plot("§"), sign)
@@ -111,6 +113,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	Must(t, ErrOf(c.Do(ctx, lane, engine.Command{Event: engine.Correct, Actor: "an", Input: map[string]any{"plot": "Oak Road", engine.KeyReason: "misread"}})))
 	check(view.Query{Text: "elm la"}, laneEnd)
 	check(view.Query{Text: "oak"}, lane)
+	check(view.Query{Text: "lane"})
 	check(plot("Elm Lane"))
 	check(plot("Oak Road"), lane)
 	Must(t, c.RunOnce(ctx))

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -11,11 +12,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The marks of the two search values of a searchable field: its words, and its exact value.
+// The marks of the search values of a searchable field: its words, its words in reverse, and its exact value.
 const (
-	fieldWordsMark = "~"
-	fieldExactMark = "#"
+	fieldWordsMark    = "~"
+	fieldReversedMark = "^"
+	fieldExactMark    = "#"
 )
+
+// reversedWordsEdition is the first rules edition whose entries have search values with fieldReversedMark.
+const reversedWordsEdition = 7
 
 // IsSearchable reports whether the values of a field are in the search index. The number of a result is there even
 // without a declaration, unless it is personal.
@@ -47,12 +52,19 @@ func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []sto
 			found = append(found, store.PrivateValue{Name: resultNumberName, Value: []byte(text)})
 		}
 
-		// A value without letters or digits has no words, and is found only by its exact text. The words in reverse
-		// are left out: they serve to find a person by the last word of a name, and a searchable field is not personal.
-		if words := SearchValues(name, value); len(words) > 0 {
+		// A value without letters or digits has no words, and is found only by its exact text.
+		words := SearchValues(name, value)
+		if len(words) > 0 {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldWordsMark + name,
 				Value: words[0].Value,
+			})
+		}
+		// The words in reverse find a value by its end, such as "Hộ kinh doanh Sao Khuê" by "Sao Khuê".
+		if field.Search && len(words) > 1 {
+			found = append(found, store.PrivateValue{
+				Name:  store.SearchPrefix + fieldReversedMark + name,
+				Value: words[1].Value,
 			})
 		}
 	}
@@ -70,6 +82,9 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry
 		data = c.Data
 	}
 	found := FieldSearchValues(m, data)
+	if e.Rules < reversedWordsEdition { // an audit must expect only what an older release stored
+		found = slices.DeleteFunc(found, hasReversedWords)
+	}
 
 	if isTakenIn(e) {
 		district, _ := c.TakenInBy()
@@ -151,7 +166,12 @@ func NormalResultNumber(number string) string {
 // IsFieldSearchValue reports whether p is one of the [EntrySearchValues].
 func IsFieldSearchValue(p store.PrivateValue) bool {
 	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldWordsMark) ||
-		strings.HasPrefix(p.Name, store.SearchPrefix+fieldExactMark)
+		strings.HasPrefix(p.Name, store.SearchPrefix+fieldExactMark) ||
+		hasReversedWords(p)
+}
+
+func hasReversedWords(p store.PrivateValue) bool {
+	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldReversedMark)
 }
 
 // FieldSearchText returns the text that finds the cases in which a searchable field has had a value. No typed text
