@@ -68,6 +68,28 @@ func (c *Case) fields(values map[string]string) []view.Value {
 	return list
 }
 
+// ListedValues returns the current value of each field for a list. It marks a personal value that is not in Private as
+// hidden or as erased.
+func (c *Case) ListedValues() []view.ListedValue {
+	applicantField := c.ApplicantField()
+	list := make([]view.ListedValue, len(c.File.Data))
+	for i := range c.File.Data {
+		datum := &c.File.Data[i]
+		text, isKnown := c.textOfDatum(datum)
+		list[i] = view.ListedValue{
+			Name:        datum.Name,
+			Title:       c.title(c.Labels.Data, datum.Name),
+			IsApplicant: datum.Name == applicantField,
+			IsHidden:    !isKnown && !c.IsReadable,
+			IsErased:    !isKnown && c.IsReadable,
+		}
+		if isKnown {
+			list[i].Text = c.written(datum.Name, text)
+		}
+	}
+	return list
+}
+
 // ApplicantField returns the field that holds the applicant's name: the first personal text
 // field that the opening asks for, in the order of the procedure's file. It may be "".
 func (c *Case) ApplicantField() string {

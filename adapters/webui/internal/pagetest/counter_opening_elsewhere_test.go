@@ -21,7 +21,7 @@ var (
 	// routesForTakenIn show the cases that the desk took in for another district.
 	routesForTakenIn = []string{
 		"GET /cases/{case}", "POST /cases/{case}", "GET /cases/{case}/{slip}", "GET /cases/{case}/correct", "POST /cases/{case}/correct",
-		"GET /{$}", "GET /cases", "POST /many", "GET /reception", "POST /reception", "GET /register",
+		"GET /{$}", "GET /cases", "GET /cases.xlsx", "POST /many", "GET /reception", "POST /reception", "GET /register",
 	}
 	// routesWithoutTakenIn show no case of another district at all.
 	routesWithoutTakenIn = []string{

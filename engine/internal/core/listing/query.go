@@ -222,7 +222,7 @@ func needsOfficer(q *view.Query) bool {
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
 	namesOffices := q.Unit != "" || q.Report.Charged != "" || q.Report.TakenInBy != ""
 	asksForFindings := q.Report.Circulating || q.Report.FollowUp || q.Report.FoundIn != "" || needsAccount(q)
-	asksForExtras := q.Applicants || q.Details || q.Report.FirstPromise != ""
+	asksForExtras := q.Applicants || q.Details || q.Data || q.Report.FirstPromise != ""
 
 	namesStaff := namesPeople || namesOffices
 	return picksCases || namesStaff || asksForFindings || asksForExtras
