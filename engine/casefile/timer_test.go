@@ -34,7 +34,7 @@ func TestASupplementPausesTheTimer(t *testing.T) {
 	if first := w.c.DeclaredTimer("legal").FirstDue; !first.Equal(at("2026-03-16 17:00")) {
 		t.Errorf("first due moved to %v", first.In(local))
 	}
-	w.refused(t, "2026-03-10 09:00", "han request reason=x lacks=drawings", CodeAtMost)
+	w.refused(t, "2026-03-10 09:00", "han request reason=x lacks=application", CodeAtMost)
 }
 
 func TestANeverAnsweredSupplementLapses(t *testing.T) {

@@ -83,7 +83,7 @@ func TestASecondRequestStatesItsCondition(t *testing.T) {
 		{"made necessary by the answer", "drawings floors=7", "appraiser", "consent", "2 requests", one},
 		{"supplied but faulty", "drawings consent floors=2", "appraiser", "consent,drawings", "2 requests", one},
 		{"missed by a colleague", "drawings", "appraiser2", "consent", "each had a part", both},
-		{"repeated by a colleague", "drawings", "appraiser2", "drawings", "2 requests", "held appraiser/appraiser2"},
+		{"asked by a colleague", "drawings consent", "appraiser2", "consent", "2 requests", "held appraiser/appraiser2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
@@ -99,8 +99,30 @@ func TestASecondRequestStatesItsCondition(t *testing.T) {
 	}
 }
 
+func TestPromptRepeatForUploadedDocumentsIsNoFinding(t *testing.T) {
+	const asked = `
+		04/03/2026 08:00 desk open title
+		05/03/2026 09:00 appraiser ask reason lacks=drawings
+		`
+	runScenarios(t, integrity, []scenario{{
+		name: "16 working hours after the upload", indicator: "improper-supplement",
+		story: asked + `10/03/2026 09:00 applicant supplied drawings
+			12/03/2026 09:00 appraiser ask reason lacks=drawings`,
+	}, {
+		name: "17 working hours after the upload", indicator: "improper-supplement",
+		story: asked + `10/03/2026 09:00 applicant supplied drawings
+			12/03/2026 10:00 appraiser ask reason lacks=drawings`,
+		says: []string{"2,4 12/03/2026 10:00 41h0m0s"},
+	}, {
+		name: "after the desk took them in", indicator: "improper-supplement",
+		story: asked + `10/03/2026 09:00 desk supplied drawings
+			11/03/2026 09:00 appraiser ask reason lacks=drawings`,
+		says: []string{"2,4 11/03/2026 09:00 32h0m0s"},
+	}})
+}
+
 func TestAProcedureMayAllowASecondRequest(t *testing.T) {
-	for move, want := range map[string][]string{"request": {"3,5 05/03/2026 09:00 16h0m0s"}, "request_twice": nil} {
+	for move, want := range map[string][]string{"request": {"3,5 06/03/2026 10:00 25h0m0s"}, "request_twice": nil} {
 		w := newTask(t)
 		w.framework = newTown(t).framework
 		w.play(`
@@ -108,7 +130,7 @@ func TestAProcedureMayAllowASecondRequest(t *testing.T) {
 			02/03/2026 08:05 office place unit=a
 			03/03/2026 09:00 a ` + move + ` reason lacks=paper
 			04/03/2026 09:00 applicant supplied paper
-			05/03/2026 09:00 a ` + move + " reason lacks=paper")
+			06/03/2026 10:00 a ` + move + " reason lacks=paper")
 		w.wantFindings("improper-supplement", want...)
 	}
 }

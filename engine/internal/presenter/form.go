@@ -40,8 +40,13 @@ func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
 			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, field.Name))
 		}
 
-		// EventHandBack is about documents that the case already has, so it cannot name new ones.
-		if field.Name == procedure.NeedLacks && option.Event != casefile.EventHandBack {
+		if field.Name == procedure.NeedLacks && option.IsRepeat {
+			field.Help = c.say("You can ask once more, but only for what the applicant has just sent online.")
+		}
+
+		// EventHandBack and a repeated request are about documents that the case already has, so they cannot name new
+		// ones.
+		if field.Name == procedure.NeedLacks && option.Event != casefile.EventHandBack && !option.IsRepeat {
 			form = append(form, c.requestFields(field)...)
 		} else {
 			form = append(form, field)
