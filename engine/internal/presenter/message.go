@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/sla"
 )
 
 // Message tells the applicant in a few sentences how their case stands, and what they have to do. It is the headline
@@ -33,6 +34,8 @@ func (c *Case) standingMessage() string {
 		return c.say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
 	case c.File.IsTransferred():
 		return c.say("Your application has been transferred to another office. You can still follow it with your receipt.")
+	case c.WantsResultOnline() && c.resultAwaitsCorrection() && len(c.Asking()) == 0:
+		return c.say("The office is correcting the file of its decision. You can download the file once that is done.")
 	case c.File.Ended():
 		return c.endingMessage()
 	case c.Register.HasLeft():
@@ -69,7 +72,19 @@ func (c *Case) standingMessage() string {
 	if progress.Promised != nil && (isApologetic || !isWaiting) {
 		sentences = append(sentences, c.promiseMessage(&progress))
 	}
+	if progress.Promised == nil && !isWaiting && c.isPausedForOtherOffice() {
+		sentences = append(sentences,
+			c.say("We are waiting for another office. The time limit does not run meanwhile, so there is no due date for now."))
+	}
 	return strings.Join(sentences, " ")
+}
+
+// isPausedForOtherOffice reports whether the case waits for another office, and none of its time limits runs.
+func (c *Case) isPausedForOtherOffice() bool {
+	awaited := c.File.Awaited()
+	awaitsOffice := awaited == procedure.WaitsForAgency || awaited == procedure.WaitsForChild
+	runs := func(timer sla.Timer) bool { return timer.Active && !timer.Paused() }
+	return awaitsOffice && !c.File.Suspended() && !slices.ContainsFunc(c.File.Timers, runs)
 }
 
 // endingMessage is Message for a case that has ended.
