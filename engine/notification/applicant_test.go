@@ -505,3 +505,15 @@ func TestADamagedCaseDoesNotPreventTheApproval(t *testing.T) {
 		t.Errorf("the approval announces %+v, %v", preview, err)
 	}
 }
+
+func TestApplicantIsNotToldOfARequestThatIsTakenBack(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	id := c.OpenWithContact(citizen)
+	c.Act(id, "request", "an")
+	c.expect(9*time.Minute+59*time.Second, "")
+	c.Act(id, engine.TakeBack, "an")
+	c.expect(time.Hour, "")
+
+	c.Act(id, "request", "an")
+	c.expect(10*time.Minute, "applicant:supplement")
+}

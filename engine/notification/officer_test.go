@@ -93,3 +93,42 @@ func TestALateStepSaysIfItHadNoTimeLeft(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 2).Add(time.Hour)))
 	hasNote(true)
 }
+
+func TestOfficerIsToldWhenASupplementArrives(t *testing.T) {
+	for supplier, want := range map[string]string{"an": "binh:returned", "binh": ""} {
+		t.Run("entered by "+supplier, func(t *testing.T) {
+			c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
+			id := c.OpenWithContact("")
+			c.Act(id, "request", "binh")
+			c.expect(time.Hour, "")
+
+			c.Act(id, "supplied", supplier)
+			for _, told := range c.expect(0, want) {
+				wantWords(t, told, "1 hồ sơ quay lại", "Không còn chờ người nộp")
+			}
+			c.expect(time.Hour, "")
+		})
+	}
+}
+
+// The documents come with a move that stays in the wait, so the engine itself records that the wait is over.
+func TestDeskIsToldWhenTheLastDocumentArrives(t *testing.T) {
+	told := map[string]string{engine.ActorApplicant: "an:returned binh:returned", "an": "binh:returned"}
+	for supplier, want := range told {
+		t.Run("brought by "+supplier, func(t *testing.T) {
+			withBring := Replaced(WithSupplement.Replace(ProcedureTexts["permit"]),
+				"      supplied:", "      bring: {title: Bring, by: [applicant, desk], needs: [plan]}\n      supplied:")
+			c := newNotifyingCityOf(t, withBring, nil)
+			id := c.OpenWithContact("")
+			request := map[string]any{engine.KeyReason: "The plan, please", engine.KeyLacks: "plan"}
+			Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: "request", Actor: "binh", Input: request})))
+			c.expect(time.Hour, "")
+
+			plan, err := c.Upload(t.Context(), strings.NewReader("%PDF-1.7 plan"))
+			Must(t, err)
+			bring := engine.Command{Event: "bring", Actor: supplier, Input: map[string]any{"plan": plan.ID}}
+			Must(t, ErrOf(c.Do(t.Context(), id, bring)))
+			c.expect(0, want)
+		})
+	}
+}
