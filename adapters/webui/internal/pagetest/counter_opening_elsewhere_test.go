@@ -249,3 +249,16 @@ func TestCounterKeepsTheFormThatAnotherWardCannotTake(t *testing.T) {
 	form := url.Values{"procedure": {"permit"}, "district": {"far"}, "id": {"1"}, "value.owner": {"Đỗ Minh"}}
 	act.expect(act.post("near:binh", "/reception", form), http.StatusForbidden, `value="Đỗ Minh"`, `class="notice fault"`)
 }
+
+func TestCounterOffersOnlyDistrictsThatRunTheProcedure(t *testing.T) {
+	act := newReceivingWards(t)
+	withoutPermit := strings.NewReplacer("procedures: {permit: {version: 1}}\n", "")
+	act.load(withoutPermit.Replace(provinceWard("fourth", "tinh", "Fourth")))
+	act.check(act.Advance(t.Context(), monday.Add(2*time.Minute)))
+
+	form := act.get("near:binh", "/reception?procedure=permit")
+	act.expect(form, http.StatusOK, `<option value="" selected>Xã near`, `<option value="xa-a">`, `<option value="third">`)
+	if strings.Contains(form.text, `<option value="fourth"`) {
+		t.Error("the form offers a ward that does not run the procedure")
+	}
+}
