@@ -102,7 +102,7 @@ func TestWhatEachCopyContains(t *testing.T) {
 		must(t, errors.Join(err, snapshot.CopyTo(t.Context(), to)))
 		return to
 	}
-	const omitted = "a/attachment-mark/ a/attachment-mark/x a/list/ a/list/x a/restore/ a/restore/x"
+	const omitted = "a/attachment-mark/ a/attachment-mark/x a/list/ a/list/x a/restore/ a/restore/x a/voided/ a/voided/x"
 	whole := copyOf(nil, false)
 	if got := lacking(t, whole, keys(t, s)); got != omitted+" "+strings.ReplaceAll(omitted, "a/", "b/") {
 		t.Errorf("a backup lacks %s", got)
