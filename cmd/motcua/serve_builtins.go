@@ -2,15 +2,12 @@ package main
 
 import (
 	"context"
-	"errors"
-	"log/slog"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -41,17 +38,12 @@ func (s *serve) checkSettings() []i18n.Text {
 // checkBuiltinsChosen refuses to serve the database of a program that embeds the engine, unless --builtins is given.
 // Such a program may rely on commands being off. The database does not record which are, because a script that opened
 // it with a default Config would then turn them off for the whole office.
-func (s *serve) checkBuiltinsChosen(ctx context.Context, eng *engine.Engine, log *slog.Logger) error {
+func (s *serve) checkBuiltinsChosen(ctx context.Context, eng *engine.Engine) error {
 	if len(s.builtins) > 0 {
 		return nil
 	}
 
 	districts, err := admin.DistrictsFromFiles(ctx, eng)
-	if errors.Is(err, errs.ErrUnavailable) { // one machine that is down must not keep all other districts waiting
-		log.WarnContext(ctx, "cannot check whether a program embeds this database; offering all built-in commands",
-			"error", err)
-		return nil
-	}
 	if err != nil {
 		return err
 	}

@@ -9,27 +9,39 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/store"
 )
 
 // DistrictsFromFiles returns the ids of the districts that a program has loaded through Config.Files, sorted. A server
 // uses it to notice that a database belongs to a program that embeds the engine.
 //
-// It checks no right. If a part of the store does not answer in time, the error is [errs.ErrUnavailable].
+// It checks no right, and waits for a store that is slow as a whole. A district that is down while others answer is
+// omitted, so that one failed machine cannot keep a server from starting. If no district answers, it returns an error.
 func DistrictsFromFiles(ctx context.Context, e *engine.Engine) ([]string, error) {
-	const allDistricts = ""
 	host := core.Unwrap(e)
-	read := func(ctx context.Context, _ []string) ([]store.Item, error) {
-		return kv.Revision.Items(ctx, host.Store, allDistricts)
-	}
-	revisions, err := directory.ReadInTime(ctx, allDistricts, read)
+	all, err := host.Node.Directory.Names(ctx)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
 
-	var districts []string
-	for _, revision := range revisions {
-		districts = append(districts, revision.District)
+	read := func(ctx context.Context, districts []string) ([]string, error) {
+		var found []string
+		for _, district := range districts {
+			revisions, err := kv.Revision.Items(ctx, host.Store, district)
+			if err != nil {
+				return nil, err
+			}
+			if len(revisions) > 0 {
+				found = append(found, district)
+			}
+		}
+		return found, nil
 	}
-	return slices.Compact(districts), nil // the store sorts the items by district
+	parts, err := directory.Gather(ctx, host.Node.Directory, all, read)
+	if _, err := directory.Missing(err); err != nil {
+		return nil, errmap.Wrap(err)
+	}
+
+	found := slices.Concat(parts...)
+	slices.Sort(found)
+	return found, nil
 }

@@ -15,8 +15,10 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -334,6 +336,59 @@ func TestAllCasesEndsWithAnErrorIfADistrictIsUnreachable(t *testing.T) {
 func openFaultyCouncils(t *testing.T) (councils, *storetest.Faulty) {
 	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	return openCouncils(t, engine.Config{Store: faulty}, "ash", "birch", "cedar"), faulty
+}
+
+func TestTheTransferFormOmitsADistrictThatIsDown(t *testing.T) {
+	for _, hangs := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			c, faulty := openFaultyCouncils(t)
+			c.receive("ash", "A")
+
+			faulty.Inject(storetest.Fault{District: "birch", Hang: hangs})
+			seen, err := c.clerk("ash").Case(t.Context(), "A")
+			Must(t, err)
+			i := slices.IndexFunc(seen.Next, func(o view.Option) bool { return o.Event == engine.Transfer })
+			if got := seen.Next[i].Form.Field(engine.KeyDistrict).Choices; len(got) != 1 || got[0].Value != "cedar" {
+				t.Errorf("hangs=%t: the choices are %v, want only cedar", hangs, got)
+			}
+		})
+	}
+}
+
+// slowItems is a store that takes ten seconds to list items.
+type slowItems struct{ store.Store }
+
+func (s slowItems) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
+	select {
+	case <-time.After(10 * time.Second):
+		return s.Store.Items(ctx, kind, district)
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func TestDistrictsFromFilesWaitsForASlowStore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := memory.New(memory.Config{Virtual: true})
+		openCouncils(t, engine.Config{Store: s}, "ash", "birch")
+		server, err := engine.Open(t.Context(), engine.Config{Store: slowItems{s}})
+		Must(t, err)
+
+		got, err := admin.DistrictsFromFiles(t.Context(), server)
+		if err != nil || !slices.Equal(got, []string{"ash", "birch"}) {
+			t.Errorf("DistrictsFromFiles = %q, %v; want ash and birch", got, err)
+		}
+	})
+}
+
+func TestDistrictsFromFilesOmitsADistrictThatIsDown(t *testing.T) {
+	c, faulty := openFaultyCouncils(t)
+	faulty.Inject(storetest.Fault{District: "birch"})
+
+	got, err := admin.DistrictsFromFiles(t.Context(), c.Engine)
+	if err != nil || !slices.Equal(got, []string{"ash", "cedar"}) {
+		t.Errorf("DistrictsFromFiles = %q, %v; want ash and cedar", got, err)
+	}
 }
 
 func TestSetStaffWarnsOfAVacantRole(t *testing.T) {
