@@ -153,6 +153,10 @@ func readSource(t *testing.T, replacements ...string) *sourceCode {
 	return s
 }
 
+// groupHeading matches the heading of a group of fields, such as "# Related cases". A heading is part of the comment of
+// the group's first field, because go doc drops comments that belong to no field.
+var groupHeading = regexp.MustCompile(`^# .*\n+`)
+
 // add notes the comments and constants of a declaration.
 func (s *sourceCode) add(p *packages.Package, decl *ast.GenDecl) {
 	for _, spec := range decl.Specs {
@@ -163,7 +167,7 @@ func (s *sourceCode) add(p *packages.Package, decl *ast.GenDecl) {
 			if fields, ok := spec.Type.(*ast.StructType); ok {
 				for _, f := range fields.Fields.List {
 					for _, id := range f.Names {
-						s.comments[name+"."+id.Name] = cmp.Or(f.Doc, f.Comment).Text()
+						s.comments[name+"."+id.Name] = cmp.Or(groupHeading.ReplaceAllString(f.Doc.Text(), ""), f.Comment.Text())
 					}
 				}
 			}
