@@ -172,6 +172,25 @@ func TestNamedHeadsCannotClearEachOther(t *testing.T) {
 	}
 }
 
+func TestHeadOfANamedUnitCannotClearTheOtherSide(t *testing.T) {
+	// Lea and Lou each forward the case once, so Land is named as a unit. The answers are entries 8 and 9.
+	const answered = loopOfUnits + "; 3 hal assign officer=lou; 4 lou forward unit=roads reason; " +
+		"5 ray forward unit=land reason; 6 hal answer_finding reason; 7 ray answer_finding reason; " +
+		"8 sam accept_answer answer=8; "
+	for review, want := range map[string]auditview.Passed{
+		"9 hal accept_answer answer=9": {BuckPassing: 1},
+		"9 sam accept_answer answer=9": {Explained: 1},
+	} {
+		m := playMatter(t, answered+review)
+		if got := summarise(m.passing(i18n.EN)); got != "ping-pong land ping-pong roads/ray" {
+			t.Fatalf("found %q, want that Land and Ray are named", got)
+		}
+		if got := m.audit().Passed; got != want {
+			t.Errorf("%s: got %+v, want %+v", review, got, want)
+		}
+	}
+}
+
 // headsWhoFollowUp returns the heads of both wards whose follow-up lists are not empty.
 func (m *matter) headsWhoFollowUp() string {
 	var heads []string
