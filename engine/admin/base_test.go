@@ -86,6 +86,24 @@ func TestAWardsExportStaysValidWhenItsProvinceChanges(t *testing.T) {
 	p.expectLetter("a", 2, 11) // eight working days from 2 March, without the 4th
 }
 
+func TestAnExportThatItsProvincesFileMakesStaleIsToldToLoadThatFileFirst(t *testing.T) {
+	p, _ := newStandard(t)
+	hiring := func() string {
+		exported, err := admin.For(p.InDistrict("a")).DistrictFile(t.Context())
+		Must(t, err)
+		return edited(exported.File, "chi:", "cam:")
+	}
+	renaming := edited(standardKeeper, "title: Desk", "title: Front desk")
+
+	_, err := admin.For(p.Client).LoadDistricts(t.Context(), districtFiles(renaming, hiring()), admin.LoadOptions{})
+	if !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), "first load the province's file alone") {
+		t.Fatalf("loading both files = %v, want ErrConflict with the order of the loads", err)
+	}
+
+	p.Load(renaming)
+	p.Load(hiring())
+}
+
 // interruptingStore runs a function just before the first record is appended.
 type interruptingStore struct {
 	store.Store

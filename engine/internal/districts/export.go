@@ -45,14 +45,21 @@ func (svc *Service) checkBase(ctx context.Context, file source.File, opts *LoadO
 	if err != nil {
 		return err
 	}
-	if current.Base != edited.Base {
-		return errs.New(errs.ErrConflict,
-			"%v has changed since this file was exported; export the file again, and repeat your edits in the new copy",
-			svc.DistrictTitle(ctx, edited.District))
+	if current.Base == edited.Base {
+		opts.Position = position
+		return nil
 	}
 
-	opts.Position = position
-	return nil
+	// A member's export shows the standard's units and roles. If the province's file of the same load changes those, a
+	// new export would be just as stale.
+	title := svc.DistrictTitle(ctx, edited.District)
+	if current.Membership != nil && slices.Contains(opts.Alongside, current.Province) {
+		return errs.New(errs.ErrConflict,
+			"%v has changed since this file was exported, or is changed by its province's file; first load the province's file alone, then export this file again and repeat your edits",
+			title)
+	}
+	return errs.New(errs.ErrConflict,
+		"%v has changed since this file was exported; export the file again, and repeat your edits in the new copy", title)
 }
 
 // keepClosures adds to a file the closures of its district that the file omits, with a warning. Only an export may
