@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// signboardProcedure has so long a time limit that every case counts on the day of its ending.
+// signboardProcedure allows 12 working hours in all, which some cases keep and others miss.
 const signboardProcedure = `language: 1
 procedure: signboard
 version: 1
@@ -26,7 +26,7 @@ title: Biển hiệu | Signboard
 legal: {basis: [Quy chế]}
 roles: {clerk: Văn thư | Clerk, head: Trưởng phòng | Head}
 clocks:
-  legal: {title: Thời hạn | Time limit, basis: [Quy chế], within: 60 working days}
+  legal: {title: Thời hạn | Time limit, basis: [Quy chế], within: 12 working hours}
 open: {title: Nhận | Receive, by: [clerk], to: check}
 states:
   check:
@@ -160,19 +160,37 @@ func officeMinutes(from, to time.Time) (minutes int) {
 	return minutes
 }
 
+// signboardDue returns when the 12 working hours of a case run out.
+func signboardDue(received time.Time) time.Time {
+	due := received
+	for left := 12 * 60; left > 0; due = due.Add(time.Minute) {
+		left -= officeMinutes(due, due.Add(time.Minute))
+	}
+	return due
+}
+
 // figuresFromLog calculates the figures of a week of March 2026, by name. It shares no code with the account.
 func figuresFromLog(cases [][]arrival, week int) map[string]int {
 	_, thisWeek := signboardEnd.ISOWeek()
-	figures := map[string]int{}
+	figures := map[string]int{"check excess": 0, "decide excess": 0}
 	times := map[string][]int{}
 	for _, arrivals := range cases {
 		last := arrivals[len(arrivals)-1]
-		_, lastWeek := last.at.In(townZone).ISOWeek()
 		isOpen := last.state != "granted"
 		if isOpen {
 			figures[last.state+" here"]++
 		}
-		if (isOpen && week != thisWeek) || (!isOpen && week != lastWeek) {
+
+		// A late case counts in the week of its due date, and a punctual one in the week of its result.
+		due := signboardDue(arrivals[0].at)
+		isLate := last.at.After(due) || (isOpen && signboardEnd.After(due))
+		countsIn := 0
+		if isLate {
+			_, countsIn = due.In(townZone).ISOWeek()
+		} else if !isOpen {
+			_, countsIn = last.at.In(townZone).ISOWeek()
+		}
+		if isMeasured := countsIn == week || (isOpen && week == thisWeek); !isMeasured {
 			continue
 		}
 
@@ -193,7 +211,7 @@ func figuresFromLog(cases [][]arrival, week int) map[string]int {
 		}
 		for step, minutes := range used {
 			times[step] = append(times[step], minutes)
-			if !isOpen {
+			if isLate && countsIn == week {
 				figures[step+" excess"] += max(minutes-allowed[step], 0)
 			}
 		}

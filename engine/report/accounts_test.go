@@ -107,8 +107,9 @@ func TestABottleneckCountsOnlyTheExcessOfLateCases(t *testing.T) {
 		ids := openMany(c, 24)
 		moveAll(c, ids, "pass", "an", march(month.monday, 9))
 		moveAll(c, ids[month.slow:], "sign", "chi", march(month.monday+2, 10))
+		moveAll(c, ids[month.slow:], "give", "an", march(month.monday+2, 10))
 		moveAll(c, ids[:month.slow], "sign", "chi", march(month.monday+8, 10))
-		moveAll(c, ids, "give", "an", march(month.monday+8, 10))
+		moveAll(c, ids[:month.slow], "give", "an", march(month.monday+8, 10))
 	}
 	Must(t, c.RunOnce(t.Context()))
 

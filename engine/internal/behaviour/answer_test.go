@@ -23,6 +23,7 @@ import (
 func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
+	c.MustDo(id, engine.Remind, "an", Monday) // two working days without action then make the case idle
 	friday := Monday.AddDate(0, 0, 4) // the step ran out on Tuesday morning
 	if err := c.Advance(t.Context(), friday); err != nil {
 		t.Fatal(err)
@@ -120,6 +121,7 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 func TestOneDelayIsOneItem(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
+	c.MustDo(id, engine.Remind, "an", Monday) // two working days without action then make the case idle
 	friday := Monday.AddDate(0, 0, 4)
 	Must(t, c.Advance(t.Context(), friday))
 	answer := func(actor string) error {

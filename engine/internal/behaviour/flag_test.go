@@ -5,24 +5,29 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/finding"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
-// stalledAt is 17:00 on Wednesday, when a case from Monday has been without an officer for two working days.
+// stalledAt is 17:00 on Wednesday, when a case has been untouched for two working days after a reminder on Monday.
 var stalledAt = time.Date(2026, 3, 4, 10, 0, 0, 0, time.UTC)
 
 func TestAStallReachesSubscribersOnce(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	inbox := c.Subscribe("alerts", nil)
 	id := c.Open("").Case
+	c.MustDo(id, engine.Remind, "an", Monday)
 	Must(t, c.Advance(ctx, stalledAt.Add(-time.Hour)))
 	Must(t, c.RunOnce(ctx))
 	Must(t, c.Store.Advance(ctx, stalledAt.Add(time.Minute))) // only the clock moves, so nothing is flagged yet
 
 	shown := c.CaseOf("ward", id).Findings
-	if len(shown) != 1 || len(c.Entries("ward", id)) != 2 {
+	if len(shown) != 1 || len(c.Entries("ward", id)) != 3 {
 		t.Fatalf("a query shows %+v and leaves %s, want one finding and no flag", shown, EntryKinds(c.Entries("ward", id)))
 	}
 
@@ -38,11 +43,11 @@ func TestAStallReachesSubscribersOnce(t *testing.T) {
 	c.MustDo(id, engine.Claim, "an", stalledAt.AddDate(0, 0, 4))
 	Must(t, c.RunOnce(ctx))
 
-	events := inbox.Want(t, id, "opened expired flagged claimed")
-	if got := events[2].Findings; len(got) != 1 || got[0].ID != shown[0].ID {
+	events := inbox.Want(t, id, "opened reminded expired flagged claimed")
+	if got := events[3].Findings; len(got) != 1 || got[0].ID != shown[0].ID {
 		t.Errorf("the flag carries %+v, want %s", got, shown[0].ID)
 	}
-	if got := events[3].Findings; len(got) > 0 {
+	if got := events[4].Findings; len(got) > 0 {
 		t.Errorf("the claim carries %+v, want nothing", got)
 	}
 
@@ -53,21 +58,49 @@ func TestAStallReachesSubscribersOnce(t *testing.T) {
 	c.CheckAudit()
 }
 
+// impatientIndicators flag a late step five minutes after its last move, while that move can still be taken back.
+const impatientIndicators = `
+language: 1
+framework: impatient
+edition: "1"
+title: Impatient
+indicators:
+  idle: {title: Idle, detector: idle, with: {after: 5 minutes}, says: "{holder} | {holder}", severity: note}
+`
+
 func TestAFlagHindersNoOfficer(t *testing.T) {
+	// Without its extension, the move "more" leaves the case in the step, and the step late.
+	permit := Replaced(ProcedureTexts["permit"], ", at_most: 1, extends: {legal: 3 working days}", "")
+	stepDue := stalledAt.AddDate(0, 0, -1)
+
 	for _, event := range []string{engine.TakeBack, "pass"} {
-		c, ctx := VirtualCity(t), t.Context()
+		ctx := t.Context()
+		c := OpenCity(t, engine.Config{
+			Store:     memory.New(memory.Config{Virtual: true}),
+			Calendars: procedures.Calendar,
+			Procedures: func(name string) ([]byte, error) {
+				if name == "permit" {
+					return []byte(permit), nil
+				}
+				return ProcedureFile(name)
+			},
+			Indicators: func() (*finding.Framework, error) {
+				return report.ReadFramework("impatient.yaml", []byte(impatientIndicators))
+			},
+		})
+		c.Load(Ward)
 		id := c.Open("").Case
-		extension := Extension("legal", "2 working days")
-		extension.At = stalledAt.Add(-time.Minute)
-		Must(t, ErrOf(c.Do(ctx, id, extension)))
+		for _, at := range []time.Time{stepDue.Add(-time.Minute), stepDue.Add(time.Minute)} {
+			Must(t, ErrOf(c.Do(ctx, id, because("more", "an", at))))
+		}
 		seen := c.CaseOf("ward", id).Base
 
-		Must(t, c.Advance(ctx, stalledAt.Add(time.Minute)))
+		Must(t, c.Advance(ctx, stepDue.Add(7*time.Minute)))
 		Must(t, c.RunOnce(ctx))
 		if entries := c.Entries("ward", id); entries[len(entries)-1].Kind != view.EntryFlagged {
 			t.Fatalf("the journal is %s, want a flag at its end", EntryKinds(entries))
 		}
-		Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: event, Actor: extension.Actor, Base: seen})))
+		Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: event, Actor: "an", Base: seen})))
 		c.CheckAudit()
 	}
 }

@@ -329,11 +329,16 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 		expect(c, "", id, because(engine.Reopen, "binh", reopenedAt))
 		c.MustDo(id, engine.Confirm, "chi", reopenedAt)
 		c.MustDo(id, "sign", "chi", march(5, 10))
-		report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{})
-		Must(t, err)
-		for _, u := range report.Districts[0].Units {
-			if (u.ExcessSeconds > 60) != (u.Unit == unit) {
-				t.Errorf("%s is %d seconds over, and %s was late", u.Unit, u.ExcessSeconds, unit)
+
+		excess := map[string]int64{}
+		for _, step := range c.CaseOf("ward", id).Account.Steps {
+			for _, charge := range step.Charges {
+				excess[Deref(charge.Party.Unit)] += charge.Seconds
+			}
+		}
+		for _, charged := range []string{"desk", "office"} {
+			if (excess[charged] > 60) != (charged == unit) {
+				t.Errorf("%s is %d seconds over, and %s was late", charged, excess[charged], unit)
 			}
 		}
 	}

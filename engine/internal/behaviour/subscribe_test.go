@@ -49,7 +49,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	b.Want(t, later.Case, "opened expired")
 	b.Want(t, id, "corrected expired")
 	Must(t, up.Advance(ctx, Monday.AddDate(0, 0, 8)))
-	expired := b.Want(t, id, "corrected expired flagged expired")[3]
+	expired := b.Want(t, id, "corrected expired expired")[2]
 	if !slices.ContainsFunc(expired.Findings, func(f view.Finding) bool { return f.Indicator == "overdue" }) {
 		t.Errorf("the expiry proves %+v", expired.Findings)
 	}

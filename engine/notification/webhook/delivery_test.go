@@ -322,11 +322,11 @@ func TestAStallIsPosted(t *testing.T) {
 	r := new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
 	addWebhook(c)
-	c.Open("")
+	c.MustDo(c.Open("").Case, engine.Remind, "an", Monday)
 	wait(c, 3*24*time.Hour)
 	Must(t, c.RunOnce(t.Context()))
 
-	if got := r.take(t, "opened expired flagged")[2].Data.Findings; len(got) != 1 || got[0].Indicator != "idle" {
+	if got := r.take(t, "opened reminded expired flagged")[3].Data.Findings; len(got) != 1 || got[0].Indicator != "idle" {
 		t.Errorf("the flag carries %+v, want idle", got)
 	}
 }

@@ -94,9 +94,9 @@ func TestThePictureHasABarForEachEarlierCase(t *testing.T) {
 	act.sendToWard(26, "third-261116-0001", "an", "xa-a")
 
 	const last = "xa-a-261117-0001"
-	drawn := act.expectPath(30, last, "Xã xa-a 0-1", "Xã near 1-2", "Xã third 2-26", "Xã xa-a 26-30")
-	if len(drawn.Lanes) != 3 || !drawn.Segments[3].Returned || drawn.Segments[2].Returned {
-		t.Errorf("want three lanes, and a return only to the first; got %+v and %+v", drawn.Lanes, drawn.Segments)
+	drawn := act.expectPath(30, last, "Xã xa-a 0-1", "Xã near 1-2", "Xã third 2-26", "Xã xa-a 26-30 returned")
+	if len(drawn.Lanes) != 3 {
+		t.Errorf("lanes = %+v, want one for each ward", drawn.Lanes)
 	}
 	// From Monday at 09:01 to Tuesday at 11:00, with eight hours in a day.
 	const heading = "Đã chuyển 3 lần: mất 9 giờ 59 phút mới đến đây"

@@ -30,11 +30,14 @@ func newSlowSigner(t *testing.T) *fixture {
 
 	p.move(submit("Hà Minh Châu"), "chi", "sign")
 	p.move(submit("Đỗ Thanh Hải"), "chi", "claim")
+	var slow []string // they are due on 23 November, the day on which Chi gets them
+	for i := range 6 {
+		slow = append(slow, p.fileCase(fmt.Sprint("Lý Văn Tâm ", i)))
+	}
 	advance(7)
 	p.move(submit("Trần Thị Mai"), "chi", "send_back")
-	var slow []string
-	for i := range 6 {
-		slow = append(slow, submit(fmt.Sprint("Lý Văn Tâm ", i)))
+	for _, number := range slow {
+		p.move(number, "an", "submit")
 	}
 	advance(9)
 	for _, number := range slow {
@@ -49,7 +52,7 @@ func TestTheOfficersPageKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
 	page := p.get("chi", "/officers/chi?period=2026-W48")
 	p.expect(page, http.StatusOK, ">8 bước<", "vượt 104 giờ ở 7 hồ sơ", "1 hồ sơ đang giải quyết", "1 quá hạn",
 		"có mặt 4 trên 4 ngày làm việc", "Đỗ Thanh Hải", "Cán bộ này")
-	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "1 bước</a>, không vượt thời gian", "1 hồ sơ đang giải quyết")
+	p.expect(p.get("chi", "/officers/chi?period=2026-W47"), http.StatusOK, "1 bước</a>, không làm trễ hồ sơ nào", "1 hồ sơ đang giải quyết")
 
 	for link, want := range map[string]int{"1 hồ sơ đang giải quyết": 1, "1 quá hạn": 1, "Cả 7 hồ sơ vượt thời gian": 7} {
 		address := regexp.MustCompile(`href="(/cases\?[^"]*)"[^>]*>` + link).FindStringSubmatch(page.text)

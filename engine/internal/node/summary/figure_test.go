@@ -291,13 +291,16 @@ func TestAnIncompleteAccountStaysDueForRenewal(t *testing.T) {
 func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 	c := newCity(t, inMemory(), Ward)
 	punctual, slowDesk, slowBoss, forgotten := c.Open("").Case, c.Open("").Case, c.Open("").Case, c.Open("").Case
+	slowInTime := c.Open("").Case
 	c.MustDo(punctual, "pass", "an", march(2, 10))
 	c.MustDo(slowBoss, "pass", "an", march(2, 10))
 	c.MustDo(punctual, "sign", "chi", march(2, 11))
 	c.MustDo(punctual, "give", "an", march(2, 14))
-	c.MustDo(slowDesk, "pass", "an", march(5, 10))
-	c.MustDo(slowDesk, "sign", "chi", march(5, 11))
-	c.MustDo(slowBoss, "sign", "chi", march(6, 10))
+	c.MustDo(slowInTime, "pass", "an", march(5, 10))
+	c.MustDo(slowInTime, "sign", "chi", march(5, 11))
+	c.MustDo(slowDesk, "pass", "an", march(10, 10))
+	c.MustDo(slowDesk, "sign", "chi", march(10, 11))
+	c.MustDo(slowBoss, "sign", "chi", march(10, 11))
 
 	// The forgotten case misses its due date on 9 March, and counts in March however long it stays open.
 	Must(t, c.Advance(t.Context(), march(45, 10)))
@@ -312,14 +315,14 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}}, nil},
 			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-04"}}, nil},
 
-			// The two slow cases were signed in time, in week 10. Monday 9 March begins week 11.
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W10"}}, []string{slowDesk, slowBoss}},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W11..2026-W14"}}, []string{forgotten}},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W10", Charged: "chi"}}, []string{slowBoss}},
-			{view.Query{Report: view.ReportFilter{OnTimeIn: "2026-W10"}}, []string{punctual, slowDesk, slowBoss}},
+			// One slow case was signed in time, in week 10. The others missed Monday 9 March, which begins week 11.
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W10"}}, nil},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W11..2026-W14"}}, []string{slowDesk, slowBoss, forgotten}},
+			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W11", Charged: "chi"}}, []string{slowBoss}},
+			{view.Query{Report: view.ReportFilter{OnTimeIn: "2026-W10"}}, []string{punctual, slowInTime}},
 			{view.Query{Report: view.ReportFilter{OnTimeIn: "2026-W11"}}, nil},
 			{view.Query{Report: view.ReportFilter{MissedIn: "2026-W10"}}, nil},
-			{view.Query{Report: view.ReportFilter{MissedIn: "2026-W11"}}, []string{forgotten}},
+			{view.Query{Report: view.ReportFilter{MissedIn: "2026-W11"}}, []string{slowDesk, slowBoss, forgotten}},
 			{view.Query{Report: view.ReportFilter{MissedIn: "2026-04"}}, nil},
 			{view.Query{Report: view.ReportFilter{Pending: true}}, []string{forgotten}},
 			{view.Query{ResultOverdue: true}, []string{forgotten}},
