@@ -24,7 +24,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, engine.Remind, "an", Monday) // two working days without action then make the case idle
-	friday := Monday.AddDate(0, 0, 4) // the step ran out on Tuesday morning
+	friday := Monday.AddDate(0, 0, 4)         // the step ran out on Tuesday morning
 	if err := c.Advance(t.Context(), friday); err != nil {
 		t.Fatal(err)
 	}
