@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io/fs"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/audit"
@@ -17,6 +19,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
 )
 
 // similarNumbers returns the numbers of the cases that a client is shown as similar to an opening.
@@ -366,6 +369,46 @@ func TestADeskOfAnotherDistrictLearnsNothingOfASimilarCase(t *testing.T) {
 	// A proof has the bytes of the opening, and so the ids that it records.
 	if _, err := audit.For(desk).Prove(t.Context(), opened.Case, audit.ProofOptions{}); err == nil {
 		t.Error("the desk gets a proof, want an error")
+	}
+}
+
+func TestAServiceIsShownOnlyTheSimilarCasesOfItsOwnProcedures(t *testing.T) {
+	texts := map[string]string{
+		"permit":  permitWithNumber,
+		"licence": Replaced(permitWithNumber, "procedure: permit", "procedure: licence"),
+	}
+	findProcedure := func(name string) ([]byte, error) {
+		if text := texts[name]; text != "" {
+			return []byte(text), nil
+		}
+		return nil, fs.ErrNotExist
+	}
+	c := OpenCity(t, engine.Config{
+		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Procedures: findProcedure,
+	})
+	Must(t, c.Advance(t.Context(), Monday.Add(-time.Hour)))
+	c.Load(Inspectorate)
+	c.Load(Replaced(StaffedWard, "procedures: {", "procedures: {licence: {version: 1}, "))
+	c.Load(Police)
+
+	tu := filer{name: "Hà Văn Tư"}
+	permit := tu.file(c, Monday)
+	Must(t, voidFiled(c, permit.ID, ""))
+
+	serviceFor := func(names ...string) *engine.Client {
+		service := &view.Service{Name: "inbox", Procedures: names, ForHeads: true}
+		return c.As(view.Identity{District: "ward", Officer: "an", Service: service})
+	}
+	opening := tu.opening()
+	opening.Procedure, opening.Actor = "licence", ""
+	wantSimilar(t, serviceFor("licence", "permit"), opening, permit.Number)
+
+	limited := serviceFor("licence")
+	wantSimilar(t, limited, opening)
+	opened, err := limited.OpenCase(t.Context(), opening)
+	Must(t, err)
+	if warning := warningOf(t, limited, opened); strings.Contains(warning, permit.Number) {
+		t.Errorf("the warning %q names a case of a procedure that the service may not see", warning)
 	}
 }
 
