@@ -81,8 +81,7 @@ func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
 	if !strings.Contains(summary, overrideMark) {
 		t.Fatalf("the overrides are not shown:\n%s", summary)
 	}
-	const items = "item where kind not in ('pointer', 'pointer-key')" // a province's pointers have a random key
-	for _, table := range []string{"journal", "register", "definition", items, "summary"} {
+	for _, table := range []string{"journal", "register", "definition", "item", "summary"} {
 		want := tableRows(t, plain, table)
 		if len(want) == 0 || !slices.Equal(tableRows(t, overridden, table), want) {
 			t.Errorf("the table %s is empty or differs", table)

@@ -265,7 +265,6 @@ func TestTheAuditChecksAnOriginAgainstTheOtherDistrict(t *testing.T) {
 	}
 }
 
-
 func TestARefilingLinksFromTheIssueOfARefusal(t *testing.T) {
 	withHandOver := strings.NewReplacer(
 		"issues: refusal, to: refused", "issues: refusal, to: collect",

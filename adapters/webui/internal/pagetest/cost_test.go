@@ -363,7 +363,7 @@ func newWardWithCases(t *testing.T, cases int) *costWard {
 	w.check(w.RunOnce(t.Context()))
 
 	// file opens one share of the cases, and makes the same moves in each. The applicants differ, because an opening
-	// may fire the timers of its namesakes.
+	// reads the journals of its similar cases.
 	filed := 0
 	file := func(moves ...string) (numbers []string) {
 		for range cases / 5 {
