@@ -1,6 +1,7 @@
 package annex
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/adapters/internal/officefile"
@@ -30,6 +31,9 @@ var headingStarts = [][]string{
 	divisionColumn:  {"don vi giai quyet", "don vi thuc hien", "co quan giai quyet", "co quan thuc hien", "division"},
 	documentsColumn: {"thanh phan ho so", "documents"},
 }
+
+// numberHeadings are the headings of the column that numbers the rows, in the form that [words] returns.
+var numberHeadings = []string{"stt", "tt", "so tt"}
 
 // columnOf returns the column that a heading names, or -1.
 func columnOf(heading string) int {
@@ -61,6 +65,58 @@ func isListHeading(cells []string) bool {
 	return min(columns[titleColumn], columns[limitColumn], columns[feeColumn]) >= 0
 }
 
+// joinHeadingRows returns the rows of a sheet, with one row in place of the headings of a list that take two.
+func joinHeadingRows(rows []officefile.Row) (joined []officefile.Row) {
+	for i, r := range rows {
+		if i > 0 && hasSubheadings(rows[i-1].Cells, r.Cells) {
+			if headings := joinHeadings(rows[i-1].Cells, r.Cells); isListHeading(headings) {
+				joined[len(joined)-1].Cells = headings
+				continue
+			}
+		}
+		joined = append(joined, r)
+	}
+	return joined
+}
+
+// hasSubheadings reports whether the lower of two rows divides a cell of the upper row into several columns. A cell that
+// spans several columns or rows is either empty or repeated in the later ones.
+func hasSubheadings(upper, lower []string) bool {
+	above, below := row{cells: upper}, row{cells: lower}
+	if len(above.filled()) < 3 || slices.ContainsFunc(slices.Concat(upper, lower), nationalCode().MatchString) {
+		return false
+	}
+
+	isNew := func(i int) bool { return below.cell(i) != "" && below.cell(i) != above.cell(i) }
+	for i := 1; i < len(lower); i++ {
+		isSpanned := above.cell(i) == "" || above.cell(i) == above.cell(i-1)
+		if isSpanned && isNew(i-1) && isNew(i) && below.cell(i) != below.cell(i-1) {
+			// The first heading has no subheading, whereas a caption or the row "(1) (2) (3)" has its number there.
+			return !isNew(slices.IndexFunc(upper, func(cell string) bool { return cell != "" }))
+		}
+	}
+	return false
+}
+
+// joinHeadings returns one heading for each column of two rows. A subheading that names a column stands alone, as "Mã
+// TTHC" does under "Thông tin thủ tục". Any other follows the heading above, as in "Thời hạn giải quyết Sau cắt giảm".
+func joinHeadings(upper, lower []string) (headings []string) {
+	var group string
+	for i := range max(len(upper), len(lower)) {
+		above, below := row{cells: upper}.cell(i), row{cells: lower}.cell(i)
+		group = cmp.Or(above, group)
+		switch {
+		case below == "":
+			headings = append(headings, above)
+		case below == above || columnOf(below) >= 0:
+			headings = append(headings, below)
+		default:
+			headings = append(headings, group+" "+below)
+		}
+	}
+	return headings
+}
+
 // listTable describes one table of a catalogue sheet by its row of headings.
 type listTable struct {
 	headings   []string
@@ -76,16 +132,16 @@ func newListTable(r officefile.Row) *listTable {
 		table.headings = append(table.headings, shorten(cleanCell(cell), 120))
 	}
 
-	// A table of amendments can mention repeals too, as in "Văn bản quy định việc sửa đổi, bãi bỏ". A table that has a
-	// column for replaced procedures also has one for their successors, so checkDistinctColumns reports it.
+	// A table of amendments can mention repeals too, as in "Văn bản quy định việc sửa đổi, bãi bỏ". A table with columns
+	// for both replaced procedures and their successors is reported for those columns, and not as repealed.
 	isOfRepeal := func(heading string) bool {
-		return repealWords().MatchString(heading) && !has(words(heading), "sua doi", "thay the")
+		return repealWords().MatchString(heading) && !has(words(heading), "sua doi")
 	}
-	if slices.ContainsFunc(table.headings, isOfRepeal) {
+	table.fault = table.checkDistinctColumns()
+	if table.fault == nil && slices.ContainsFunc(table.headings, isOfRepeal) {
 		table.repealLine = r.Line
 	}
 
-	table.fault = table.checkDistinctColumns()
 	if !isListHeading(r.Cells) {
 		table.fault = i18n.NewError("the row is not under headings for a title, a time limit and a fee; add the missing columns to its table")
 	}
@@ -114,7 +170,7 @@ func (s *catalogueSheet) ignoredColumns(lang i18n.Lang) (names []string) {
 		}
 		for position, heading := range r.table.headings {
 			isEmpty := row{cells: r.Cells}.cell(position) == ""
-			if isEmpty || slices.Contains(r.table.columns, position) || begins(words(heading), "stt", "tt", "so tt") {
+			if isEmpty || slices.Contains(r.table.columns, position) || begins(words(heading), numberHeadings...) {
 				continue
 			}
 			if heading == "" {

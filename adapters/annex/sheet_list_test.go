@@ -133,6 +133,19 @@ func TestRepealedProcedureIsNeverImported(t *testing.T) {
 		"amending decree":    {"B. TTHC bãi bỏ theo Nghị định sửa đổi\n" + fillRow, "5: according to row 4"},
 		"replaced":           {"B. TTHC BỊ THAY THẾ\n" + fillRow, "5: according to row 4"},
 		"remark in a cell":   {strings.Replace(fillRow, "20.000 đồng", "Bãi bỏ theo Quyết định 5", 1), "4: according to row 4"},
+		"remark with a date": {strings.Replace(fillRow, "20.000 đồng", "- TTHC bị bãi bỏ ngày 01/07", 1), "4: according to row 4"},
+		"remark in words":    {strings.Replace(fillRow, "20.000 đồng", "Quyết định 5 bãi bỏ thủ tục này", 1), "4: according to row 4"},
+		"named successor":    {strings.Replace(fillRow, "20.000 đồng", "Được thay thế bởi 1.900004", 1), "4: according to row 4"},
+		"remark after dash":  {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng - bãi bỏ", 1), "4: according to row 4"},
+		"section with label": {"b);Bãi bỏ\n" + fillRow, "5: according to row 4"},
+		"count under limit":  {"2;Thủ tục bãi bỏ;;02 TTHC\n" + fillRow, "5: according to row 4"},
+		"mixed section":      {"II. DANH MỤC TTHC THAY THẾ, BÃI BỎ\n" + fillRow, "5: according to row 4"},
+		"origin below":       {"B;BÃI BỎ\nI;TTHC mới ban hành tại Quyết định 12\n" + fillRow, "6: according to row 4"},
+		"article":            {"Điều 2. Bãi bỏ các thủ tục sau:\n" + printedHeading + fillRow, "6: according to row 4"},
+		"no longer in force": {"II. Thủ tục không còn hiệu lực\n" + fillRow, "5: according to row 4"},
+		"no diacritics":      {"II. THU TUC BI BAI BO\n" + fillRow, "5: according to row 4"},
+		"heading of titles":  {"STT;Mã;TTHC bị bãi bỏ;Thời hạn;Cơ quan;Phí\n" + fillRow, "5: according to row 4"},
+		"replaced titles":    {strings.Replace(printedHeading, "hành chính", "bị thay thế", 1) + fillRow, "5: according to row 4"},
 		"remark after title": {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng (đã bãi bỏ)", 1), "4: according to row 4"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -157,6 +170,21 @@ func TestListWithTwoColumnsOfOneKindIsReported(t *testing.T) {
 	const list = "Mã TTHC;Tên TTHC được thay thế;Tên TTHC thay thế;Thời hạn;Phí\n1.900004;Đào ao;Đào giếng;3 ngày;Không\n"
 	wantRows(t, readList(t, list, Options{Division: "Phòng Kinh tế"}), "",
 		"2: the columns «Tên TTHC được thay thế» and «Tên TTHC thay thế» are of the same kind")
+}
+
+func TestListHeadingsMayTakeTwoRows(t *testing.T) {
+	const (
+		grouped = "STT;Thông tin thủ tục;;Thời hạn giải quyết;Cơ quan thực hiện;Phí\n;Mã TTHC;Tên TTHC\n"
+		// The cells of a Word table repeat the text of the cell with which they are merged.
+		repeated = "STT;Thông tin;Thông tin;Thời hạn;Cơ quan thực hiện;Phí\nSTT;Mã TTHC;Tên TTHC;Thời hạn;Cơ quan thực hiện;Phí\n"
+	)
+	for _, headings := range []string{grouped, repeated} {
+		wantRows(t, readList(t, headings+digRow+fillRow, Options{}), "Đào giếng, Lấp giếng")
+	}
+
+	const twoLimits = "Mã TTHC;Tên TTHC;Thời hạn;;Phí\n;;theo quy định;sau cắt giảm\n1.900004;Đào giếng;10 ngày;7 ngày;Không\n"
+	wantRows(t, readList(t, twoLimits, Options{Division: "Phòng Kinh tế"}), "",
+		"3: the columns «Thời hạn theo quy định» and «Thời hạn sau cắt giảm» are of the same kind")
 }
 
 func TestAnnexThatBeginsWithAListIsReadForItsSteps(t *testing.T) {
