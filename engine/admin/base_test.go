@@ -161,6 +161,28 @@ func TestAStaffFileDoesNotReopenAClosedDay(t *testing.T) {
 	}
 }
 
+func TestAStaffFileDoesNotRemoveAWorkedDay(t *testing.T) {
+	member, _ := newStandard(t)
+	for file, p := range map[string]testProvince{commune("a"): virtualProvince(t), followingWard("a"): member} {
+		ward := CityOf(t, p.Engine, p.Store)
+		ward.Client = p.InDistrict("a")
+		Must(t, ErrOf(admin.For(p.Client).CloseDays(t.Context(), stormIn(4, "a"))))
+		p.Load(editedFile(ward, func(f *organisation.File) {
+			f.Worked = []calendar.WorkedDay{{Date: inMarch(7), For: inMarch(4), Title: i18n.Verbatim("Swap")}}
+		}))
+		hired := edited(file, "chi:", "cam: [desk], chi:")
+
+		_, err := p.TryLoad(hired+dayOff(2), admin.LoadOptions{On: dayAfter(1)}) // this file lists the closure
+		wantText(t, fmt.Sprint(err), "the file omits days that are worked by swap: 2026-03-07")
+		wantText(t, fmt.Sprint(p.Load(hired).Warnings), "still worked by swap, although the file omits them: 2026-03-07")
+		p.expectLetter("a", 1, 11) // nine working days from 2 March, with Saturday the 7th instead of the 4th
+
+		p.Load(editedFile(ward, func(f *organisation.File) { f.Worked = nil }))
+		p.expectLetter("a", 1, 14)
+		p.CheckAudit()
+	}
+}
+
 func TestAFileScheduledForANewDistrictKeepsLaterClosures(t *testing.T) {
 	p := virtualProvince(t)
 	Must(t, ErrOf(p.TryLoad(edited(commune("d"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(1)})))

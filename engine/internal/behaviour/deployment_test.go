@@ -321,6 +321,28 @@ func TestDeploymentStartsWithACalendarThatEndsBeforeAnOmittedClosure(t *testing.
 	})
 }
 
+func TestDeploymentKeepsAnOmittedWorkedDayIfItsCalendarAllows(t *testing.T) {
+	worksNovember21 := []string{"revision:", "worked: [{date: '2026-11-21', for: '2026-11-16', title: Swap}]\nrevision:"}
+	for name, edits := range map[string][]string{
+		"a shorter calendar": {"2026-12-31", "2026-10-31"},
+		"a new holiday":      {"source: [Office hours]", "closures: [{date: '2026-11-21', title: Fair}]\nsource: [Office hours]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			forEachKeeper(t, func(d *deployment) {
+				d.start(d.files(2, 1, worksNovember21...), 1, "")
+				d.start(d.files(3, 1), 1, "still worked by swap, although the file omits them: 2026-11-21")
+				cal, err := d.city.InDistrict("borough").Calendar(d.Context(), "")
+				Must(d.T, err)
+				if cal.Hours(calendar.DateOf(2026, 11, 21)) == nil {
+					d.Error("Saturday 21 November is no longer worked")
+				}
+
+				d.start(d.files(4, 1, edits...), 1, "")
+			})
+		})
+	}
+}
+
 func TestDeploymentByHandMayBeScheduled(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		on := calendar.Zone{}.DateOf(Monday) + 3

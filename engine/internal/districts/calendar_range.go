@@ -106,7 +106,7 @@ func (o *organisations) checkRange(file *checkedFile) error {
 		if err := file.conflict("calendar", why); err != nil {
 			return err
 		}
-		if err := o.keepClosures(file, new(state.LatestCalendar().Data())); err != nil { // this range is longer
+		if err := o.keepDays(file, new(state.LatestCalendar().Data())); err != nil { // this range is longer
 			return err
 		}
 		if err := o.service.keepBaseCalendar(file, state); err != nil {

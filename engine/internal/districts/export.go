@@ -62,12 +62,12 @@ func (svc *Service) checkBase(ctx context.Context, file source.File, opts *LoadO
 		"%v has changed since this file was exported; export the file again, and repeat your edits in the new copy", title)
 }
 
-// keepClosures adds to a file the closures of its district that the file omits, with a warning. Only an export may
-// reopen a day, because otherwise an old staff file would remove a storm day and move due dates. base is the calendar
-// on which the file builds; a closure outside its range cannot be kept.
+// keepDays adds to a file the closures and worked days of its district that the file omits, with a warning. Only an
+// export may remove such a day, because otherwise an old staff file would remove a storm day, or the Saturday that is
+// worked in exchange, and move due dates. base is the calendar on which the file builds.
 //
-// A file that is being scheduled is refused instead, because its text is stored and would reopen the days on its date.
-func (o *organisations) keepClosures(file *checkedFile, base *calendar.Data) error {
+// A file that is being scheduled is refused instead, because its text is stored and would remove the days on its date.
+func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	isExport := file.Base != "" && !file.opts.IgnoresBase
 	state := o.register(file.District)
 	if isExport || file.opts.isMerged || state == nil {
@@ -79,26 +79,60 @@ func (o *organisations) keepClosures(file *checkedFile, base *calendar.Data) err
 	}
 	file.checkedOverrides = state.LatestOverrides()
 
-	var omitted []calendar.Date
-	for _, closure := range current.Overrides.Closures {
-		isListed := slices.ContainsFunc(file.Closures, func(c calendar.Closure) bool { return c.Date == closure.Date })
-		if !isListed && base.From <= closure.Date && closure.Date <= base.To {
-			file.Closures = append(file.Closures, closure)
-			omitted = append(omitted, closure.Date)
+	isScheduled := file.opts.On != 0
+	if closed := file.addOmittedClosures(current.Overrides.Closures, base); len(closed) > 0 {
+		if isScheduled {
+			return file.refusal("closures", i18n.T(
+				"the file omits days that are closed: %s; add them to the file, or schedule an edited export instead",
+				joinDates(closed)))
 		}
-	}
-	if len(omitted) == 0 {
-		return nil
+		file.warnOfKept("closures", i18n.T(
+			"these days stay closed, although the file omits them: %s; to reopen a day, use the page Admin, or remove the day from a new export",
+			joinDates(closed)))
 	}
 
-	slices.Sort(omitted)
-	if file.opts.On != 0 {
-		return file.refusal("closures", i18n.T(
-			"the file omits days that are closed: %s; add them to the file, or schedule an edited export instead",
-			joinDates(omitted)))
+	if worked := file.addOmittedWorkedDays(current.Overrides.Worked, base); len(worked) > 0 {
+		if isScheduled {
+			return file.refusal("worked", i18n.T(
+				"the file omits days that are worked by swap: %s; add them to the file, or schedule an edited export instead",
+				joinDates(worked)))
+		}
+		file.warnOfKept("worked", i18n.T(
+			"these days are still worked by swap, although the file omits them: %s; to remove a day, use the page Admin, or remove the day from a new export",
+			joinDates(worked)))
 	}
-	file.warnOfKept("closures", i18n.T(
-		"these days stay closed, although the file omits them: %s; to reopen a day, use the page Admin, or remove the day from a new export",
-		joinDates(omitted)))
 	return nil
+}
+
+// addOmittedClosures adds the closures whose dates the file lacks, and returns those dates in ascending order. A closure
+// outside the range of base cannot be kept.
+func (f *checkedFile) addOmittedClosures(closures []calendar.Closure, base *calendar.Data) (added []calendar.Date) {
+	for _, closure := range closures {
+		isListed := slices.ContainsFunc(f.Closures, func(c calendar.Closure) bool { return c.Date == closure.Date })
+		if !isListed && base.From <= closure.Date && closure.Date <= base.To {
+			f.Closures = append(f.Closures, closure)
+			added = append(added, closure.Date)
+		}
+	}
+	slices.Sort(added)
+	return added
+}
+
+// addOmittedWorkedDays adds the worked days whose dates the file lacks, and returns those dates in ascending order. A
+// day cannot be kept if it would make the calendar invalid, because base does not cover the day or has a holiday on it.
+func (f *checkedFile) addOmittedWorkedDays(days []calendar.WorkedDay, base *calendar.Data) (added []calendar.Date) {
+	for _, day := range days {
+		if slices.ContainsFunc(f.Worked, func(w calendar.WorkedDay) bool { return w.Date == day.Date }) {
+			continue
+		}
+
+		overrides := f.Overrides()
+		overrides.Worked = append(slices.Clone(f.Worked), day)
+		if _, _, err := withOverrides(base, overrides); err == nil {
+			f.Worked = overrides.Worked
+			added = append(added, day.Date)
+		}
+	}
+	slices.Sort(added)
+	return added
 }
