@@ -79,8 +79,8 @@ func joinHeadingRows(rows []officefile.Row) (joined []officefile.Row) {
 	return joined
 }
 
-// hasSubheadings reports whether the lower of two rows divides a cell of the upper row into several columns. A cell that
-// spans several columns or rows is either empty or repeated in the later ones.
+// hasSubheadings reports whether the lower of two rows divides a cell of the upper row into several columns. A cell
+// that spans several columns or rows is either empty or repeated in the later ones.
 func hasSubheadings(upper, lower []string) bool {
 	above, below := row{cells: upper}, row{cells: lower}
 	if len(above.filled()) < 3 || slices.ContainsFunc(slices.Concat(upper, lower), nationalCode().MatchString) {

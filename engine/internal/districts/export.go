@@ -104,8 +104,8 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	return nil
 }
 
-// addOmittedClosures adds the closures whose dates the file lacks, and returns those dates in ascending order. A closure
-// outside the range of base cannot be kept.
+// addOmittedClosures adds the closures whose dates the file lacks, and returns those dates in ascending order. A
+// closure outside the range of base cannot be kept.
 func (f *checkedFile) addOmittedClosures(closures []calendar.Closure, base *calendar.Data) (added []calendar.Date) {
 	for _, closure := range closures {
 		isListed := slices.ContainsFunc(f.Closures, func(c calendar.Closure) bool { return c.Date == closure.Date })
