@@ -55,13 +55,21 @@ func (c *Case) Child(i int) view.Child {
 	return doc
 }
 
-// adviserTitle names the unit of an advisory request. The titles of another district's units are not in this
-// district's register, so such a unit is written "district:unit".
+// adviserTitle names the unit of an advisory request. A unit of another district is named with that district, as in
+// "Fire police, Department". Those titles come from the request's history; without it, the result is "district:unit".
 func (c *Case) adviserTitle(child *casefile.Child) string {
-	if child.District != c.File.District || child.AtDesk != "" {
+	if child.AtDesk != "" {
 		return child.Name
 	}
-	return c.UnitTitleAt(child.Unit, c.present())
+	if child.District == c.File.District {
+		return c.UnitTitleAt(child.Unit, c.present())
+	}
+	if c.History == nil || c.History.Relatives[child.ID].History == nil {
+		return child.Name
+	}
+
+	request := c.History.Relatives[child.ID]
+	return request.UnitTitle(child.Unit).In(c.Lang) + ", " + request.DistrictTitle().In(c.Lang)
 }
 
 // childNumber returns the number of a child. It has a mark if work may have been lost, as in a restore, between the

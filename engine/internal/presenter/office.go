@@ -5,7 +5,6 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -94,15 +93,11 @@ func (d *District) officeLabel(office casefile.Office, m *procedure.Machine, h *
 		return d.say("%s (%s)", title, office.District)
 	}
 
-	// A request has no history if it cannot be read or was not opened. A history knows its register only as an
-	// interface, which has no title. Without a title, the district's id is shown.
+	// A request has no history if it cannot be read or was not opened. The district's id is then shown.
 	for _, child := range h.Case.Children {
 		request := h.Relatives[child.ID].History
-		if child.District != office.District || request == nil {
-			continue
-		}
-		if asked, ok := request.Register.(*register.State); ok && !asked.Title.IsZero() {
-			return asked.Title.In(d.Lang)
+		if child.District == office.District && request != nil {
+			return request.DistrictTitle().In(d.Lang)
 		}
 	}
 	return d.say("%s (%s)", title, office.District)

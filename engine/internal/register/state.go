@@ -388,6 +388,9 @@ func (s *State) LatestOverrides() string { return s.overrides }
 // Organisation returns the Timeline.
 func (s *State) Organisation() *organisation.Timeline { return s.Timeline }
 
+// DistrictTitle returns Title, for callers that know the state only as an interface.
+func (s *State) DistrictTitle() i18n.Text { return s.Title }
+
 // Framework returns the indicator framework in force at a position, which is the last
 // one recorded at or before it, or nil.
 func (s *State) Framework(position int64) *finding.Framework {
