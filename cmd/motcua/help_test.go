@@ -84,7 +84,10 @@ func TestCaseListHelpShowsEverydayFlagsFirst(t *testing.T) {
 		t.Errorf("the first flags are not a short list that begins with --mine:\n%s", everyday)
 	}
 
-	for _, next := range []string{"Filter by status:", "--state ", "Filter by date:", "--due-from", "--missed-in", "--sample", "Global flags:"} {
+	for _, next := range []string{
+		"Filter by status:", "--state ", "Filter by lateness:", "--missed-in", "Filter by date:", "--due-from",
+		"--received-in", "--sample", "Global flags:",
+	} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, next); !found {
 			t.Fatalf("%q is missing or out of order in:\n%s", next, help)

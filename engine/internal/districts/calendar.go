@@ -253,8 +253,8 @@ func (svc *Service) findBaseCalendar(
 	case svc.config.Calendars != nil:
 		base, err = svc.config.Calendars(file.Calendar)
 	default:
-		return nil, false, errs.New(errs.ErrInvalid, "no calendars are configured").
-			WithHint("set Config.Calendars")
+		return nil, false, errs.New(errs.ErrInvalid, "there is no calendar «%s» among the files; add its file to Config.Files, or set Config.Calendars to procedures.Calendar",
+			file.Calendar)
 	}
 	if err != nil {
 		return nil, false, errs.Invalid(err)
