@@ -44,6 +44,11 @@ func Example() {
 	})
 	check(err)
 
+	// Ash receives a second request, and leaves it lying.
+	subject = engine.Command{Input: map[string]any{"subject": "Street lights in Birch Square"}}
+	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "request", Key: "ASH-18", Command: subject})
+	check(err)
+
 	work, err := bob.Cases(ctx, view.Query{Mine: "bob"})
 	check(err)
 	for _, c := range work.Cases {
@@ -57,24 +62,30 @@ func Example() {
 	_, err = bob.Do(ctx, "ASH-17", engine.Command{Event: "disclose"})
 	check(err)
 
-	late, err := countLateAnswers(ctx, bob)
+	// Ash transfers the second request after its due date. Birch gets a new time limit, and the delay counts in Ash.
+	_, err = alice.Do(ctx, "ASH-18", engine.Command{
+		Event: engine.Transfer,
+		Input: map[string]any{engine.KeyDistrict: "birch", engine.KeyReason: "The square is in Birch"},
+	})
 	check(err)
-	fmt.Println("late answers:", late)
+
+	late, err := countLate(ctx, eng.Operator(), "2026-06")
+	check(err)
+	fmt.Println("late in June:", late)
 	// Output:
 	// Bob has ASH-17: Potholes in Birch Lane, due 29/06/2026 17:00
 	// Alice is refused: true
-	// late answers: 1
+	// late in June: 2
 }
 
-func countLateAnswers(ctx context.Context, client *engine.Client) (int, error) {
+// countLate counts the applications that first missed a due date in a period, whatever has become of them since.
+func countLate(ctx context.Context, client *engine.Client, period view.Period) (int, error) {
 	late := 0
-	for c, err := range client.AllCases(ctx, view.Query{Outcome: "done"}) {
+	for _, err := range client.AllCases(ctx, view.Query{Report: view.ReportFilter{MissedIn: period}}) {
 		if err != nil {
 			return 0, err
 		}
-		if c.Result.Missed {
-			late++
-		}
+		late++
 	}
 	return late, nil
 }
