@@ -45,8 +45,11 @@ func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
 		}
 		return all
 	}
-	claim := casefile.BuiltinTitle(engine.Claim) // the engine names this button
-	source := `"` + claim.VI + `" "` + claim.EN + `" `
+	var source string
+	for _, event := range []string{engine.Claim, engine.Forward, engine.TakeBack} { // the engine names these buttons
+		title := casefile.BuiltinTitle(event)
+		source += `"` + title.VI + `" "` + title.EN + `" `
+	}
 	pages := read("*.go") + read("internal/*/*.go") + read("templates/*.html") + read("templates/*/*.html")
 	for _, literal := range stringLiteral.FindAllString(pages, -1) {
 		message, _ := strconv.Unquote(literal) // "" for what only looks like a literal
