@@ -105,6 +105,15 @@ func TestOnlyWhoWasToldHearsOfAVoid(t *testing.T) {
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "không phải là từ chối")
 }
 
+func TestApplicantOfADuplicateIsToldOfAnotherReceipt(t *testing.T) {
+	c := cityOfApplicants(t, ProcedureTexts["permit"])
+	original, duplicate := c.OpenWithContact("other@home.example"), c.OpenWithContact(citizen)
+	c.Act(duplicate, "request", "an")
+	c.expect(10*time.Minute, "applicant:supplement")
+	c.correct(duplicate, engine.Void, "an", engine.KeyDuplicateOf, c.CaseOf("ward", original).Number)
+	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "một giấy tiếp nhận khác")
+}
+
 func TestTheReplacementOfAVoidedCaseIsAnnounced(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	voided := c.OpenWithContact(citizen)

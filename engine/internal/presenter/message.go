@@ -30,6 +30,8 @@ func (c *Case) Message() string {
 func (c *Case) standingMessage() string {
 	progress := c.Progress()
 	switch {
+	case progress.IsVoided && c.File.IsDuplicate(): // the other case may be another person's, so it is not named
+		return c.say("This case was entered twice, and is cancelled. That is not a refusal: the same application is recorded under another receipt. Please ask the desk about it.")
 	case progress.IsVoided:
 		return c.say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
 	case c.File.IsTransferred():

@@ -62,7 +62,9 @@ func TestTheReceiverOfATransferBeginsWithReasonAndFirstPromise(t *testing.T) {
 		act.expect(act.get("near:binh", address), http.StatusOK, "Heron Lane", "Hẹn ban đầu", "23/11")
 	}
 
-	act.expect(act.get("near:binh", "/cases/"+arrived), http.StatusOK, "chuyển đến (Xã xa-a): “Heron Lane”")
+	act.expect(act.get("near:binh", "/cases/"+arrived), http.StatusOK, "Xã xa-a chuyển đến: “Heron Lane”")
+	act.expect(act.getInEnglish("near:binh", "/cases/"+arrived), http.StatusOK,
+		"automatic: <b>Received by transfer of case ")
 
 	detail, err := act.in("near").InLanguage(i18n.EN).Case(t.Context(), arrived)
 	act.check(err)

@@ -167,7 +167,7 @@ func TestAReopeningKeepsItsFiles(t *testing.T) {
 	input.Set("kept.drawing", act.kept(page))
 	input.Set("value."+engine.KeyStated, "2026-11-17T09:00")
 	page = act.correct("binh", page, number, engine.Reopen, input)
-	act.expect(page, http.StatusOK, ">Gửi để xác nhận</button>")
+	act.expect(page, http.StatusOK, ">Gửi để xác nhận</button>", "rồi bấm «Gửi để xác nhận».")
 	input.Set("kept.drawing", act.kept(page))
 	act.correct("binh", page, number, engine.Reopen, input)
 	act.expect(act.press("an", act.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "Đã đủ giấy tờ được yêu cầu")
