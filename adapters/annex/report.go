@@ -342,6 +342,8 @@ func (out *reportPrinter) procedure(p *Procedure) {
 		return // it is only a proposal so far, and the answers may change its details
 	case p.IsUnchanged:
 		out.say("line %d: %s is unchanged", p.Line, p.Name)
+	case p.Amends > 0 && len(p.Steps) == 0: // the steps and the total of the long form are not read
+		out.say("line %d: %s (its steps and time limits stay)", p.Line, *cmp.Or(p.File, &p.Name))
 	default:
 		// File is nil only if Save has not set it.
 		out.say("line %d: %s (steps: %d, total: %s)", p.Line, *cmp.Or(p.File, &p.Name), len(p.Steps), total)

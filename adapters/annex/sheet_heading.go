@@ -18,6 +18,7 @@ const (
 	decisionColumn
 	divisionColumn
 	documentsColumn
+	levelColumn
 )
 
 // headingStarts has the ways in which the heading of each column can begin, in the form that [words] returns.
@@ -30,6 +31,7 @@ var headingStarts = [][]string{
 	decisionColumn:  {"quyet dinh", "decision"},
 	divisionColumn:  {"don vi giai quyet", "don vi thuc hien", "co quan giai quyet", "co quan thuc hien", "division"},
 	documentsColumn: {"thanh phan ho so", "documents"},
+	levelColumn:     {"cap thuc hien", "cap giai quyet", "level"},
 }
 
 // numberHeadings are the headings of the column that numbers the rows, in the form that [words] returns.

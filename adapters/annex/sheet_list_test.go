@@ -2,11 +2,14 @@ package annex
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // Parts of an invented list, with the headings that decisions print.
@@ -115,6 +118,45 @@ func TestListImportsOnlyTheRowsOfOneLevel(t *testing.T) {
 	wantRows(t, readList(t, "CẤP HUYỆN\n"+printedHeading+digRow, Options{}), "", "3: the row is of the former district level")
 }
 
+func TestListTakesTheLevelFromAColumn(t *testing.T) {
+	withLevel := func(row, level string) string { return strings.Replace(row, "\n", ";"+level+"\n", 1) }
+	list := withLevel(printedHeading, "Cấp thực hiện") +
+		withLevel(digRow, "Cấp tỉnh") + withLevel(fillRow, "Xã") + withLevel(dredgeRow, "Cấp tỉnh, cấp xã")
+	wantRows(t, readList(t, list, Options{}), "Lấp giếng, Nạo vét giếng", "2: the row's level is «Cấp tỉnh»")
+	wantRows(t, readList(t, list, Options{Level: province}), "Đào giếng, Nạo vét giếng", "3: the row's level is «Xã»")
+}
+
+func TestDittoRepeatsTheCellAbove(t *testing.T) {
+	ditto := strings.NewReplacer("Không", "Như trên", "Phòng Kinh tế", "-nt-")
+	report := readList(t, printedHeading+ditto.Replace(digRow)+fillRow+ditto.Replace(dredgeRow), Options{})
+	wantRows(t, report, "Lấp giếng, Nạo vét giếng", "2: a cell refers to the row above")
+	wantParts(t, report.Procedures[1].Text, "fee: 20.000 đồng", "officer@kinh_te")
+}
+
+func TestAmendedLongFormCitesTheListsDecision(t *testing.T) {
+	file, err := os.ReadFile(testenv.Root(t) + "/procedures/catalogue/house-construction-permit.yaml")
+	must(t, err)
+	file = source.WriteCells(file, map[string]string{"legal.decision": "20/QĐ-UBND", "legal.from": "2026-01-05"})
+	const list = printedHeading + "1;1.013225;Cấp giấy phép xây dựng;;;120.000 đồng\n"
+
+	for decision, want := range map[string][2]string{
+		"34/QĐ-UBND": {"34/QĐ-UBND", ""},
+		"20/QĐ-UBND": {"20/QĐ-UBND", "2026-01-05"},
+		"":           {"20/QĐ-UBND", "2026-01-05"},
+	} {
+		opts := Options{Decision: decision}
+		opts.Catalogue.add(file, 99, true)
+		report := readList(t, list, opts)
+		wantParts(t, allTexts(report), "fee: 120.000 đồng", "Luật Xây dựng 2014")
+		wantParts(t, []byte(report.Text(i18n.EN)), "(its steps and time limits stay)")
+
+		cells := source.ReadCells(report.Procedures[0].Text, i18n.VI)
+		if got := [2]string{cells.Decision.Value, cells.From.Value}; got != want {
+			t.Errorf("with the decision %q, the new version has the decision and date %q, want %q", decision, got, want)
+		}
+	}
+}
+
 func TestRepealedProcedureIsNeverImported(t *testing.T) {
 	const (
 		top           = "DANH MỤC THỦ TỤC HÀNH CHÍNH MỚI BAN HÀNH, SỬA ĐỔI, BÃI BỎ\n" + printedHeading + digRow
@@ -135,6 +177,7 @@ func TestRepealedProcedureIsNeverImported(t *testing.T) {
 		"remark in a cell":   {strings.Replace(fillRow, "20.000 đồng", "Bãi bỏ theo Quyết định 5", 1), "4: according to row 4"},
 		"remark with a date": {strings.Replace(fillRow, "20.000 đồng", "- TTHC bị bãi bỏ ngày 01/07", 1), "4: according to row 4"},
 		"remark in words":    {strings.Replace(fillRow, "20.000 đồng", "Quyết định 5 bãi bỏ thủ tục này", 1), "4: according to row 4"},
+		"discontinued":       {strings.Replace(fillRow, "20.000 đồng", "Ngừng thực hiện từ 01/07", 1), "4: according to row 4"},
 		"named successor":    {strings.Replace(fillRow, "20.000 đồng", "Được thay thế bởi 1.900004", 1), "4: according to row 4"},
 		"remark after dash":  {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng - bãi bỏ", 1), "4: according to row 4"},
 		"section with label": {"b);Bãi bỏ\n" + fillRow, "5: according to row 4"},
