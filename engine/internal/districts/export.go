@@ -62,9 +62,9 @@ func (svc *Service) checkBase(ctx context.Context, file source.File, opts *LoadO
 		"%v has changed since this file was exported; export the file again, and repeat your edits in the new copy", title)
 }
 
-// keepDays adds to a file the closures and worked days of its district that the file omits, with a warning. Only an
-// export may remove such a day, because otherwise an old staff file would remove a storm day, or the Saturday that is
-// worked in exchange, and move due dates. base is the calendar on which the file builds.
+// keepDays adds to a file the closures, announced years and worked days of its district that the file omits, with a
+// warning. Only an export may remove them, because otherwise an old staff file would move due dates, for example by
+// removing a storm day or the Saturday that is worked in exchange. base is the calendar on which the file builds.
 //
 // A file that is being scheduled is refused instead, because its text is stored and would remove the days on its date.
 func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
@@ -91,6 +91,17 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 			joinDates(closed)))
 	}
 
+	for _, year := range file.addOmittedYears(current.Overrides.Announced, base) {
+		if isScheduled {
+			return file.refusal("announced", i18n.T(
+				"the file omits that the days off of %d are announced; add the year to the file, or schedule an edited export instead",
+				year))
+		}
+		file.warnOfKept("announced", i18n.T(
+			"the days off of %d stay announced, although the file omits the year; to return to the proposed days, remove the year from a new export",
+			year))
+	}
+
 	if worked := file.addOmittedWorkedDays(current.Overrides.Worked, base); len(worked) > 0 {
 		if isScheduled {
 			return file.refusal("worked", i18n.T(
@@ -115,6 +126,25 @@ func (f *checkedFile) addOmittedClosures(closures []calendar.Closure, base *cale
 		}
 	}
 	slices.Sort(added)
+	return added
+}
+
+// addOmittedYears adds the announced years that the file lacks, and returns them. It skips a year that is not
+// provisional in base, where an announcement has no effect, and a year that would make the file's calendar invalid.
+func (f *checkedFile) addOmittedYears(years []int, base *calendar.Data) (added []int) {
+	for _, year := range years {
+		if slices.Contains(f.Announced, year) || !slices.Contains(base.Provisional, year) {
+			continue
+		}
+
+		overrides := f.Overrides()
+		overrides.Announced = append(slices.Clone(f.Announced), year)
+		slices.Sort(overrides.Announced)
+		if _, _, err := withOverrides(base, overrides); err == nil {
+			f.Announced = overrides.Announced
+			added = append(added, year)
+		}
+	}
 	return added
 }
 
