@@ -112,6 +112,11 @@ func (f *cellForm) locate(req *ui.Request, fault *faultLine) {
 				extension.Text(), fault.Line)
 		}
 
+		// The linter's message about an empty time limit names the key in the file, which the form does not show.
+		if input.Value == "" && strings.Contains(input.Path, ".within") && input.contains(fault.Path) && !fault.Warning {
+			fault.Message = req.Say("This time limit is empty. Write a number and a unit, such as «5 working days».")
+		}
+
 		if hasOtherUnit || input.contains(fault.Path) {
 			fault.Cell = "c-" + input.Path
 			fault.Place = input.Label
