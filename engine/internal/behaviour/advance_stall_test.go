@@ -3,6 +3,7 @@ package behaviour
 import (
 	"context"
 	"maps"
+	"slices"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -13,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// unhurriedPermit has a step so long that a case stalls well before any timer fires.
+// unhurriedPermit has one short step, so a case stalls days after its last timer has fired.
 const unhurriedPermit = `language: 1
 procedure: permit
 version: 1
@@ -22,7 +23,7 @@ legal: {basis: [Bylaw 7]}
 roles: {clerk: Clerk}
 open: {title: Receive, by: clerk, to: check}
 states:
-  check: {owner: clerk, duty: Check, within: 20 working days, moves: {grant: {title: Grant, to: granted}}}
+  check: {owner: clerk, duty: Check, within: 1 working day, moves: {grant: {title: Grant, to: granted}}}
   granted: {title: Granted, outcome: done}
 `
 
@@ -36,7 +37,7 @@ procedures: {permit: {}}
 `
 
 // stallsHeard opens three cases and lets 15 days pass, in a number of equal calls of Advance. It returns when a handler
-// first heard of a finding in each case.
+// first heard that each case was idle.
 func stallsHeard(t *testing.T, calls int) map[string]string {
 	t.Helper()
 	ctx := t.Context()
@@ -53,7 +54,8 @@ func stallsHeard(t *testing.T, calls int) map[string]string {
 
 	heard := map[string]string{}
 	Must(t, eng.On(ctx, "alerts", func(ctx context.Context, event view.Event) error {
-		if len(event.Findings) == 0 || heard[event.Application.Key] != "" {
+		isIdle := slices.ContainsFunc(event.Findings, func(f view.Finding) bool { return f.Indicator == "idle" })
+		if !isIdle || heard[event.Application.Key] != "" {
 			return nil
 		}
 		now, err := eng.Now(ctx)
@@ -68,7 +70,7 @@ func stallsHeard(t *testing.T, calls int) map[string]string {
 	}
 	open("first", 0)
 	open("second", 24*time.Hour)
-	const lastOpening = 54*time.Hour + 55*time.Minute // Wednesday, 16:55
+	const lastOpening = 174*time.Hour + 55*time.Minute // the next Monday, 16:55
 	open("third", lastOpening)
 
 	stride := 15 * 24 * time.Hour / time.Duration(calls)
@@ -79,9 +81,9 @@ func stallsHeard(t *testing.T, calls int) map[string]string {
 }
 
 func TestOneAdvanceAndThirtyDeliverStallsAtTheSameTimes(t *testing.T) {
-	// A case that nobody claims stalls at the end of the second working day after its opening. The first is flagged
+	// A case that nobody touches stalls at the end of the fifth working day after its opening. The first is flagged
 	// later, because the third opening has renewed the summaries at 16:55, and renewals are 15 minutes apart.
-	want := map[string]string{"first": "11 Nov 17:10", "second": "12 Nov 17:00", "third": "13 Nov 17:00"}
+	want := map[string]string{"first": "16 Nov 17:10", "second": "17 Nov 17:00", "third": "23 Nov 17:00"}
 	for _, calls := range []int{1, 15, 30} {
 		if got := stallsHeard(t, calls); !maps.Equal(got, want) {
 			t.Errorf("with %d calls the handler heard of stalls at %v, want %v", calls, got, want)

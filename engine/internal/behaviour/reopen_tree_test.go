@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
-	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -254,8 +253,9 @@ func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
 	f.do("", engine.Command{Event: "sign", Actor: "chi", At: march(5, 16)})
 	f.inChild(3, "agree", march(6, 9))
 	f.want("collect", "child_ended moved")
-	if d := f.WardReport(report.ReportQuery{}); !slices.ContainsFunc(d.Units, func(u report.UnitReport) bool { return u.Unit == "office" && u.Over == 1 }) {
-		t.Errorf("the late signature is forgotten: %+v", d.Units)
+	isLateSigning := func(row view.AccountRow) bool { return row.Step != nil && *row.Step == "sign" && row.ExcessSeconds > 0 }
+	if steps := f.CaseOf("ward", f.id).Account.Steps; !slices.ContainsFunc(steps, isLateSigning) {
+		t.Errorf("the late signature is forgotten: %+v", steps)
 	}
 	f.CheckAudit()
 }

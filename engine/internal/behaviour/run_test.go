@@ -89,7 +89,7 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 		if err := e.RunOnce(t.Context()); !errors.Is(err, errs.ErrCorrupt) {
 			t.Errorf("RunOnce: %v", err)
 		}
-		if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired flagged" {
+		if got := EntryKinds(c.Entries("ward", sound)); got != "opened expired" {
 			t.Errorf("the sound case: %s", got)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
