@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // An export is a district file that was written from the register, and has the key base to prove it. The author of an
@@ -30,10 +29,9 @@ func fileBase(file *organisation.File, names register.Names) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// checkBase returns ErrConflict if file is an export of a district that has changed since. For a current export it sets
-// opts.Position, so that the load also notices a concurrent change.
-func (svc *Service) checkBase(ctx context.Context, file source.File, opts *LoadOptions) error {
-	edited := source.District(file.Name, file.Text)
+// checkBase returns ErrConflict if edited is an export of a district that has changed since. For a current export it
+// sets opts.Position, so that the load also notices a concurrent change.
+func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, opts *LoadOptions) error {
 	if edited.Base == "" || edited.District == "" {
 		return nil
 	}

@@ -13,15 +13,22 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// parsedFile is a district file with what it says.
-type parsedFile struct {
+// ParsedFile is a district file together with its parsed content. Parsing is a large part of the cost of a load, so the
+// steps that only read the file share one result. Create a ParsedFile with [ParseFile].
+type ParsedFile struct {
 	source.File
-	parsed *organisation.File
+	// Parsed holds what could be read from Text, and is never nil. It must not be modified.
+	Parsed *organisation.File
+}
+
+// ParseFile parses a district file. It accepts an invalid file, whose faults [Service.Load] reports.
+func ParseFile(file source.File) ParsedFile {
+	return ParsedFile{File: file, Parsed: source.District(file.Name, file.Text).File}
 }
 
 // buildsOn returns the districts whose registers the file needs: its province, and those that it continues.
-func (f parsedFile) buildsOn() []string {
-	return append([]string{f.parsed.Province}, f.parsed.Continues...)
+func (f ParsedFile) buildsOn() []string {
+	return append([]string{f.Parsed.Province}, f.Parsed.Continues...)
 }
 
 // InLoadOrder calls load for each district file, after those that it builds on. alongside has the ids of all their
@@ -30,7 +37,7 @@ func (f parsedFile) buildsOn() []string {
 //
 // A file that is invalid or denied stops only those that build on it. If there are several files, the error carries all
 // refusals as the faults of a *source.Error.
-func InLoadOrder(files []source.File, load func(file source.File, alongside []string) error) error {
+func InLoadOrder(files []ParsedFile, load func(file ParsedFile, alongside []string) error) error {
 	waiting, ids, err := sortFiles(files)
 	if err != nil {
 		return err
@@ -40,7 +47,7 @@ func InLoadOrder(files []source.File, load func(file source.File, alongside []st
 	}
 
 	for {
-		left, refusals, err := loadRound(waiting, func(file source.File) error { return load(file, ids) })
+		left, refusals, err := loadRound(waiting, func(file ParsedFile) error { return load(file, ids) })
 		if err != nil || left == nil {
 			return err
 		}
@@ -70,10 +77,10 @@ func (r *refusedFiles) add(file string, kind, err error) {
 }
 
 // loadRound tries each file once, and returns those that were refused or had to wait for one that was.
-func loadRound(files []parsedFile, load func(source.File) error) (left []parsedFile, _ refusedFiles, _ error) {
+func loadRound(files []ParsedFile, load func(ParsedFile) error) (left []ParsedFile, _ refusedFiles, _ error) {
 	var refusals refusedFiles
 	isLeft := func(id string) bool {
-		return id != "" && slices.ContainsFunc(left, func(file parsedFile) bool { return file.parsed.District == id })
+		return id != "" && slices.ContainsFunc(left, func(file ParsedFile) bool { return file.Parsed.District == id })
 	}
 
 	for _, file := range files {
@@ -82,7 +89,7 @@ func loadRound(files []parsedFile, load func(source.File) error) (left []parsedF
 			continue
 		}
 
-		switch err := load(file.File); {
+		switch err := load(file); {
 		case err == nil:
 			continue
 		case errors.Is(err, errs.ErrInvalid):
@@ -100,24 +107,23 @@ func loadRound(files []parsedFile, load func(source.File) error) (left []parsedF
 // sortFiles returns files in the order in which they are loaded, and the ids of their districts. A district follows
 // those that it builds on. Where that allows, it also follows those whose units it binds, so that its bindings are
 // checked. The ids decide the rest.
-func sortFiles(files []source.File) (sorted []parsedFile, ids []string, err error) {
-	byID := map[string]parsedFile{}
+func sortFiles(files []ParsedFile) (sorted []ParsedFile, ids []string, err error) {
+	byID := map[string]ParsedFile{}
 	for _, file := range files {
-		next := parsedFile{File: file, parsed: source.District(file.Name, file.Text).File}
-		id := next.parsed.District
+		id := file.Parsed.District
 		if id == "" { // loading it says what is wrong
-			sorted = append(sorted, next)
+			sorted = append(sorted, file)
 			continue
 		}
 		if other, isTwice := byID[id]; isTwice {
 			return nil, nil, errs.New(errs.ErrInvalid, "%s and %s both describe the district «%s»; name only one of them",
 				other.Name, file.Name, id)
 		}
-		byID[id] = next
+		byID[id] = file
 	}
 
 	ids = slices.Sorted(maps.Keys(byID))
-	ids = neededFirst(ids, func(id string) []string { return boundDistricts(byID[id].parsed) })
+	ids = neededFirst(ids, func(id string) []string { return boundDistricts(byID[id].Parsed) })
 	ids = neededFirst(ids, func(id string) []string { return byID[id].buildsOn() })
 	for _, id := range ids {
 		sorted = append(sorted, byID[id])

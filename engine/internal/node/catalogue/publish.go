@@ -100,8 +100,8 @@ func (m *Machines) Declares(f source.File) (name string, version int) {
 	if published := m.alreadyPublished([]source.File{f}); published != nil {
 		return published[0].Name, published[0].Version
 	}
-	d, _, _ := source.Parse(f.Name, f.Text)
-	return d.Name, d.Version
+	heading := source.ReadHeading(f.Text)
+	return heading.Name, heading.Version
 }
 
 // alreadyPublished returns the procedures of files if this process has published all of
