@@ -17,6 +17,7 @@ import (
 // the week before. This week she has sent one back, signed six after 16 hours, and still has one from 16 November, after 64.
 func newSlowSigner(t *testing.T) *fixture {
 	text := strings.Replace(permit, "within: 1 working day", "within: 8 working hours", 1)
+	text = strings.Replace(text, "starts: [sign], ", "", 1) // the time limit runs from the opening, so slow cases become late
 	p := newFixtureOf(t, func(string) ([]byte, error) { return []byte(text), nil })
 	p.load(strings.Replace(wardFile, "vietnam", "weekdays", 1) + `leave:
   - {officer: binh, from: "2026-11-24", to: "2026-11-25", substitute: an}
