@@ -70,10 +70,12 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 }
 
 func TestAnAlarmStandsApartFromAdvice(t *testing.T) {
-	got := render.Text(render.Database{DB: "db", Created: true, Warnings: []render.ServerSetting{
+	got := render.Text(render.Database{DB: "db", Warnings: []render.ServerSetting{
 		{Message: i18n.Text{EN: "a small log"}}, {Message: i18n.Text{EN: "a dead worker"}, IsAlarm: true},
 	}}, i18n.EN)
-	if want := "db has its tables, real time, but NEEDS ATTENTION NOW:\n  a dead worker\nRecommended server settings:\n  a small log\n"; got != want {
+	if want := "db has its tables, real time, but NEEDS ATTENTION NOW:\n  a dead worker\n" +
+		"The database was already up to date, so this command did not upgrade it.\n" +
+		"Recommended server settings:\n  a small log\n"; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
