@@ -73,10 +73,14 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 	})
 }
 
-// isImproperRequest reports whether an entry asks for documents again, or after the third working day.
+// isImproperRequest reports whether an entry asks for documents again, or after the third working day. Repeating a
+// request within 16 working hours of the applicant's upload is proper.
 func isImproperRequest(w *world, past []casefile.Entry, e *casefile.Entry) bool {
 	if !asked(e) {
 		return false
+	}
+	if upload := repeatedUpload(past, e); upload != nil {
+		return w.calendar.Between(upload.At, e.At) > 16*time.Hour
 	}
 	if slices.ContainsFunc(past, func(p casefile.Entry) bool { return asked(&p) }) {
 		return true
@@ -90,6 +94,29 @@ func isImproperRequest(w *world, past []casefile.Entry, e *casefile.Entry) bool 
 	}
 	end, err := w.calendar.CloseOf(day.Civil())
 	return err == nil && e.At.After(end)
+}
+
+// repeatedUpload returns the applicant's own supplement for whose documents request asks again. It returns nil if
+// request asks for anything else, or if an earlier request has already used the case's one repetition.
+func repeatedUpload(past []casefile.Entry, request *casefile.Entry) *casefile.Entry {
+	var requested []string
+	var supplement *casefile.Entry
+	for i := range past {
+		switch e := &past[i]; {
+		case asked(e) && repeatedUpload(past[:i], e) != nil:
+			return nil
+		case asked(e):
+			requested = e.Lacks
+		case e.Event == "supplied":
+			supplement = e
+		}
+	}
+
+	isNew := func(name string) bool { return !slices.Contains(requested, name) }
+	if supplement == nil || supplement.Actor != casefile.Applicant || slices.ContainsFunc(request.Lacks, isNew) {
+		return nil
+	}
+	return supplement
 }
 
 func apologised(e *casefile.Entry) bool { return e.Event == "apologise" }

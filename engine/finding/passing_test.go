@@ -80,12 +80,12 @@ func TestStoriesOfBuckPassing(t *testing.T) {
 		{"withdrawn from a new holder", "39 hal assign officer=lou; 40 dan withdraw" + filedAgain, ""},
 
 		{"refused in two wards", goesSouth + "1; 12 south/lea refuse reason", ""},
-		{"refused, and back again", goesSouth + "1; 12 south/lea refuse reason" + filedAgain, "ping-pong"},
+		{"refused, and back again", goesSouth + "1; 12 south/lea refuse reason" + filedAgain, ""},
 		{"refused once, then granted", "2 lea refuse reason" + filedAgain + granted, ""},
 		{"refused until granted", refusedTwice + filedAgain + granted, ""},
 		{"granted on a better plan", refusedTwice + filedAgain + supplemented + granted, ""},
 		{"twice in the wrong ward", refusedTwice + grantedSouth, ""},
-		{"twice here and once there", refusedTwice + refusedSouth, "ping-pong"},
+		{"twice here and once there", refusedTwice + refusedSouth, ""},
 		{"another plan is refused", goesSouth + "2; 12 south/lea refuse reason", ""},
 		{"refused twice in one ward", "40 lea refuse reason" + filedAgain + "; 72 lea refuse reason", ""},
 
@@ -250,6 +250,7 @@ type matter struct {
 	store  *memory.Store
 	engine *engine.Engine
 	number string
+	opened map[string]string // the number of the latest case that each district's desk has opened
 }
 
 // playMatter plays commands in a case that Lea of the northern ward has from hour 0.
@@ -262,7 +263,7 @@ func playMatter(t *testing.T, story string) *matter {
 		Procedures:  func(name string) ([]byte, error) { return os.ReadFile("testdata/passing/" + name + ".yaml") },
 		Builtins:    engine.AllBuiltins(),
 	})
-	m := &matter{T: t, store: s, engine: eng}
+	m := &matter{T: t, store: s, engine: eng, opened: map[string]string{}}
 	m.must(err)
 
 	m.must(eng.Advance(t.Context(), at("01/03/2026 08:00")))
@@ -310,9 +311,12 @@ func (m *matter) do(words []string) {
 	switch {
 	case event == "open":
 		cmd.Event = ""
-		opened, err := client.OpenCase(m.Context(), engine.Opening{Procedure: "kiosk", Applicant: "001088000123", Command: cmd})
+		// A desk links a refiling to its own earlier case, but cannot see those of other districts.
+		opening := engine.Opening{Procedure: "kiosk", Applicant: "001088000123", Follows: m.opened[district], Command: cmd}
+		opened, err := client.OpenCase(m.Context(), opening)
 		m.must(err)
 		m.number = opened.Number
+		m.opened[district] = opened.Number
 		return
 	case event == "leave": // from hour 8 to hour 32
 		leave := fmt.Sprintf(`leave: [{officer: %s, from: "2026-03-03", to: "2026-03-05"}]`, actor)

@@ -376,6 +376,7 @@ func TestAServiceIsShownOnlyTheSimilarCasesOfItsOwnProcedures(t *testing.T) {
 	texts := map[string]string{
 		"permit":  permitWithNumber,
 		"licence": Replaced(permitWithNumber, "procedure: permit", "procedure: licence"),
+		"opinion": ProcedureTexts["opinion"],
 	}
 	findProcedure := func(name string) ([]byte, error) {
 		if text := texts[name]; text != "" {
