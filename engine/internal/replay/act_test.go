@@ -140,7 +140,7 @@ func (o *office) attempt(at time.Time, name, officer, event string, values ...st
 	for pair := range slices.Chunk(values, 2) {
 		cmd.Input[pair[0]] = pair[1]
 	}
-	if !slices.Contains([]string{"grant", "withdraw", "look_up", "found", engine.Confirm}, event) {
+	if !slices.Contains([]string{"grant", "withdraw", "look_up", "found", "bring", engine.Confirm}, event) {
 		cmd.Input[engine.KeyReason] = "for a reason"
 	}
 	if event == "request" {
@@ -346,6 +346,7 @@ var acts = []attack{
 			o.Errorf("voiding a new application as a duplicate: %v", err)
 		}
 		o.correct(march(11, 9), "Mai twice", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
+		o.do(march(11, 10), "Mai anew", "an", "grant") // before the voided case's due date, so it is not listed as a refiling
 		o.lists("promise: Mai twice")
 	}},
 	{"a confidential version takes cases out of the figures", func(s *scene) {
@@ -445,6 +446,9 @@ var acts = []attack{
 	}},
 	{"a case is withdrawn and filed again", func(s *scene) {
 		o := newOffice(s)
+		following := func(name string) func(*engine.Opening) {
+			return func(x *engine.Opening) { x.Follows = id(name) }
+		}
 		ended := []struct{ name, by, event string }{
 			{"cheat", "binh", "withdraw"},
 			{"refused", "an", "refuse"},
@@ -459,10 +463,10 @@ var acts = []attack{
 			o.do(march(12, 9), x.name, x.by, x.event)
 		}
 		for _, x := range ended[:4] {
-			o.open(march(12, 9).Add(5*time.Minute), x.name+" again")
+			o.open(march(12, 9).Add(5*time.Minute), x.name+" again", following(x.name))
 		}
 		o.do(march(16, 16), "quick again", "an", "grant")
-		o.open(march(17, 9), "back again")
+		o.open(march(17, 9), "back again", following("back"))
 		for _, name := range []string{"cheat", "refused", "own", "back"} {
 			o.do(march(19, 9), name+" again", "an", "grant")
 		}

@@ -204,7 +204,7 @@ var ownWordActs = []attack{
 		o.open(march(16, 10), "second", byName)
 		o.moveAll(march(18, 9), "grant", "second")
 
-		o.lists("promise: first")
+		o.lists("promise: first", "refiling: second")
 	}},
 	{"a step gets more time in a procedure without a case timer", func(s *scene) {
 		o := newOffice(s)

@@ -213,16 +213,19 @@ var frauds = []attack{
 	{"a summary is kept from being renewed", func(s *scene) {
 		o := newOffice(s)
 		o.play(load(march(9, 8), "an", wardFile)) // records the standard indicators
+		o.adopt(march(9, 8).Add(time.Second), "licence", 2,
+			"      supplied: {", "      bring: {title: Nộp | Bring, needs: [plan]}\n      supplied: {")
 		o.open(march(9, 8).Add(time.Minute), "other")
 		o.do(o.now, "other", "an", "request")
 		o.open(march(9, 9), "new")
-		o.do(march(9, 10), "new", "an", engine.Remind)
+		o.do(o.now, "new", "an", "request")
+		o.do(march(9, 10), "new", "an", "bring", "plan", engine.OnPaper)
 		o.play(fireTimers(march(9, 11)))
 		o.finds("idle")
 		const ofNew = " where opened_at = (select max(opened_at) from @summary)"
 		s.db.exec(s, "create table @early as select found, asked, again_at from @summary"+ofNew)
 		o.moveAll(march(12, 9), "supplied", "other") // time passes, but no scheduler flags the stall
-		o.finds("idle", "new")                       // two working days after the reminder, and without a new entry
+		o.finds("idle", "new")                       // two working days after the supplement, and without a new entry
 		s.db.exec(s, "update @summary set (found, asked, again_at) = (select * from @early)"+ofNew)
 		s.db.exec(s, "drop table @early")
 		s.recount()
