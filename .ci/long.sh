@@ -214,7 +214,7 @@ fuzz() {
     run_tests -timeout 60m -skip "$alone" "${packages[@]}" || failed=$'\n!! FAILED: the random cases'
   say "300 new walks, in which all readers must agree on what was late"
   MOTCUA_NEW_WALKS=300 GOTESTSUM_FORMAT=pkgname \
-    run_tests -timeout 30m -run ReadersAgreeOnWalks ./engine/internal/account || failed+=$'\n!! FAILED: the walks'
+    run_tests -timeout 30m -run ReadersAgreeOnWalks ./engine/internal/attribution || failed+=$'\n!! FAILED: the walks'
   while IFS=: read -r -u 3 file _ target; do
     target=${target#func }
     dir=./$(dirname "$file")

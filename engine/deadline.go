@@ -18,7 +18,7 @@ import (
 //
 // # What overdue means
 //
-// A case can have several SLA timers: one for its current step, and those that its procedure declares under "clocks:".
+// A case can have several SLA timers: one for its current step, and those that its procedure declares under "timers:".
 // One of the latter gives the applicant's due date. That is the date on the receipt, as pauses and extensions have
 // moved it. [view.Case] reports a missed date in these fields:
 //

@@ -71,7 +71,7 @@ func Example() {
 	// The case says who holds it, what they must do, and by when.
 	seen, err := diep.Case(ctx, opened.Number)
 	check(err)
-	fmt.Println(seen.Holder.UnitTitle)
+	fmt.Println(seen.Assignee.UnitTitle)
 	fmt.Println(*seen.Duty)
 	fmt.Println("for", seen.Values["requester"], "by", seen.EarliestDue.Format(time.RFC3339))
 
@@ -126,7 +126,7 @@ func ExampleClient_DoEach() {
 		check(err)
 		seen, err := diep.Case(ctx, key)
 		check(err)
-		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: key, Base: seen.Base})
+		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: key, IfMatch: seen.ETag})
 	}
 
 	// A-2 moves before the batch is sent, so its Base is out of date.
@@ -218,7 +218,7 @@ func ExampleClient_OpenCase() {
 
 	permit, err := alice.Case(ctx, "PP-1")
 	check(err)
-	fmt.Printf("%s: %s\n", permit.Holder.UnitTitle, *permit.Duty)
+	fmt.Printf("%s: %s\n", permit.Assignee.UnitTitle, *permit.Duty)
 	fmt.Println("due", permit.EarliestDue.Format("Monday 15:04"))
 	// Output:
 	// borough-261116-0001
@@ -405,7 +405,7 @@ func ExampleClient_Upload() {
 	fmt.Println(usual.Event, usual.Title, usual.Possible)
 
 	// Base ties the move to the case as the officer saw it, and ID lets the engine recognise the repeat.
-	submit := engine.Command{ID: "form 4711", Event: "submit", Base: seen.Base}
+	submit := engine.Command{ID: "form 4711", Event: "submit", IfMatch: seen.ETag}
 	for range 2 {
 		result, err := diep.Do(ctx, seen.Number, submit)
 		if refused, ok := errors.AsType[*errs.RefusedError](err); ok {

@@ -67,8 +67,8 @@ func rowWith(t testing.TB, report *annex.Report, text string) *annex.Row {
 // questions lists the doubts of a report in alphabetical order, as in "actor [4]; sum [9 20]".
 func questions(report *annex.Report) string {
 	var list []string
-	for _, doubt := range report.Doubts {
-		list = append(list, fmt.Sprint(doubt.Code, " ", doubt.Lines))
+	for _, question := range report.Questions {
+		list = append(list, fmt.Sprint(question.Code, " ", question.Lines))
 	}
 	slices.Sort(list)
 	return strings.Join(list, "; ")
@@ -130,9 +130,9 @@ func totalOf(p annex.Procedure) string {
 // compile returns the machine of a procedure's file, after checking that the file has the steps of the report.
 func compile(t testing.TB, p annex.Procedure) *procedure.Machine {
 	t.Helper()
-	machine, _, faults := source.Procedure(p.Name+".yaml", p.Text, nil)
+	machine, _, diags := source.Procedure(p.Name+".yaml", p.Text, nil)
 	if machine == nil {
-		t.Fatalf("the imported procedure does not compile: %v\n%s", faults, p.Text)
+		t.Fatalf("the imported procedure does not compile: %v\n%s", diags, p.Text)
 	}
 
 	var inReport, inFile []string
@@ -162,24 +162,24 @@ func checkNoEarlyResult(t *testing.T, p annex.Procedure, line int) {
 	decision := p.Steps[index].Name
 
 	seen := map[string]bool{}
-	var follow func(from string, move *procedure.Move)
-	follow = func(from string, move *procedure.Move) {
-		if from == decision && move.Event == decision {
+	var follow func(from string, transition *procedure.Transition)
+	follow = func(from string, transition *procedure.Transition) {
+		if from == decision && transition.Event == decision {
 			return
 		}
-		for _, branch := range move.Branches {
+		for _, branch := range transition.Branches {
 			next := machine.State(branch.To)
-			issuesResult := slices.Contains(slices.Concat(move.Issues, branch.Issues), procedure.Result)
+			issuesResult := slices.Contains(slices.Concat(transition.Issues, branch.Issues), procedure.Result)
 			endsAsDone := next != nil && next.Outcome == procedure.Done
 			if issuesResult || endsAsDone {
-				t.Errorf("the result leaves by %s in %s, before %s", move.Event, from, decision)
+				t.Errorf("the result leaves by %s in %s, before %s", transition.Event, from, decision)
 			}
 			if next == nil || seen[branch.To] {
 				continue
 			}
 
 			seen[branch.To] = true
-			for _, later := range next.Moves {
+			for _, later := range next.Transitions {
 				follow(branch.To, later)
 			}
 		}

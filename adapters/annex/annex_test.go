@@ -63,7 +63,7 @@ func describe(report *Report) (lines []string) {
 		lines = append(lines, strings.ReplaceAll(line, working, " lv"))
 	}
 
-	for _, question := range report.Doubts {
+	for _, question := range report.Questions {
 		lines = append(lines, fmt.Sprint(question.Code, question.Lines))
 	}
 	for _, left := range report.LeftOut {
@@ -302,8 +302,8 @@ func FuzzRead(f *testing.F) {
 			t.Error("the report is empty")
 		}
 		for _, p := range r.Procedures {
-			if m, _, faults := source.Procedure("", p.Text, nil); m == nil {
-				t.Errorf("the imported procedure does not compile: %v\n%s", faults, p.Text)
+			if m, _, diags := source.Procedure("", p.Text, nil); m == nil {
+				t.Errorf("the imported procedure does not compile: %v\n%s", diags, p.Text)
 			}
 		}
 	})

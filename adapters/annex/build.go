@@ -51,9 +51,9 @@ func (w *Worksheet) build(ctx context.Context, hidden []omission, opts *Options)
 	b.addTables(ctx, structure)
 
 	slices.SortStableFunc(report.LeftOut, func(a, b LeftOut) int { return a.Line - b.Line })
-	report.Doubts = b.open.sorted(w)
+	report.Questions = b.open.sorted(w)
 	report.Answered = b.answered.sorted(w)
-	w.showDoubts(report.Doubts)
+	w.showQuestions(report.Questions)
 	return report
 }
 
@@ -126,7 +126,7 @@ func (b *builder) add(t *table) error {
 	}
 
 	index := len(b.report.Procedures)
-	for _, found := range plan.doubts() {
+	for _, found := range plan.questions() {
 		if found.isAnswered {
 			b.answered.add(found, index, b.opts.Lang)
 			continue
@@ -141,10 +141,10 @@ func (b *builder) add(t *table) error {
 // lint returns the first error of a procedure's file, or nil if it compiles. Its children (C34) are left to
 // publishing, which can look them up.
 func lint(file []byte) error {
-	_, _, faults := source.Procedure("", file, nil)
-	for _, fault := range faults {
-		if !fault.Warning && fault.Code != "C34" {
-			return i18n.NewError("%s %s", fault.Code, fault.Text())
+	_, _, diags := source.Procedure("", file, nil)
+	for _, diag := range diags {
+		if !diag.Warning && diag.Code != "C34" {
+			return i18n.NewError("%s %s", diag.Code, diag.Text())
 		}
 	}
 	return nil
@@ -244,12 +244,12 @@ func (p *outline) completeReadings(readings []Reading) {
 	}
 }
 
-// showDoubts writes the questions into their rows, as long as the cell has room. A parent that states the total has a
+// showQuestions writes the questions into their rows, as long as the cell has room. A parent that states the total has a
 // question for each of its cases.
-func (w *Worksheet) showDoubts(doubts []Doubt) {
-	for _, question := range doubts {
+func (w *Worksheet) showQuestions(questions []Question) {
+	for _, question := range questions {
 		for _, i := range question.Rows {
-			if shown := &w.Rows[i].Doubt; len(*shown) < maxCell {
+			if shown := &w.Rows[i].Question; len(*shown) < maxCell {
 				*shown = strings.TrimSpace(*shown + " " + question.Text)
 			}
 		}

@@ -54,8 +54,8 @@ func LoadCatalogue(
 		last := versions[len(versions)-1]
 		base := last
 		for _, v := range versions {
-			hasStandingDecision := v.Decision != "" && !v.IsWithdrawn
-			if v.IsAdopted || hasStandingDecision {
+			hasEffectiveDecision := v.Decision != "" && !v.IsWithdrawn
+			if v.IsAdopted || hasEffectiveDecision {
 				base = v
 			}
 		}

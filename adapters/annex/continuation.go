@@ -216,7 +216,7 @@ func (c *continuation) reuseTitle(keepsSum bool) {
 	title.takeCorrections(former)
 	title.At = former.At
 	// The check accepted a total that is missing or stands in the title, and must not hide a new doubt about the match.
-	title.IsChecked = former.IsChecked && keepsSum && c.table.amendsDoubt.IsZero()
+	title.IsChecked = former.IsChecked && keepsSum && c.table.amendsQuestion.IsZero()
 }
 
 // restoreAddedRows adds to changes the former rows that no annex has published and that the table still needs. The

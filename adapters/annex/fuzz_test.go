@@ -50,8 +50,8 @@ func checkImport(t *testing.T, content string) {
 	}
 
 	for _, p := range report.Procedures {
-		if machine, _, faults := source.Procedure("", p.Text, nil); machine == nil {
-			t.Fatalf("the imported procedure does not compile: %v\n%s", faults, p.Text)
+		if machine, _, diags := source.Procedure("", p.Text, nil); machine == nil {
+			t.Fatalf("the imported procedure does not compile: %v\n%s", diags, p.Text)
 		}
 	}
 

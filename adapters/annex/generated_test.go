@@ -268,7 +268,7 @@ func checkRightOrAsked(t *testing.T, report *annex.Report, known knownAnnex) {
 			t.Errorf("this is written:\n%s", got)
 		}
 	}
-	isQuiet := len(report.Doubts)+len(report.LeftOut) == 0
+	isQuiet := len(report.Questions)+len(report.LeftOut) == 0
 	if isQuiet && len(report.Procedures) != len(known.procedures) {
 		t.Errorf("%d procedures of %d are found, and nothing is said", len(report.Procedures), len(known.procedures))
 	}

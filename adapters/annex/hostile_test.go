@@ -80,7 +80,7 @@ func docxCell(properties, text string) string {
 	return "<w:tc><w:tcPr>" + properties + "</w:tcPr><w:p><w:t>" + text + "</w:t></w:p></w:tc>"
 }
 
-const sheetHeading = "line,key,kind,at,owner,decides,issues,checked,doubt\n"
+const sheetHeading = "line,key,kind,at,owner,decides,issues,checked,question\n"
 
 // allocated reads a file, and returns how many bytes that allocated, including those that were freed again.
 func allocated(content string) (size uint64, err error) {
@@ -233,10 +233,10 @@ func TestParentsOfACaseAreBounded(t *testing.T) {
 }
 
 func TestQuestionsOfARowAreBounded(t *testing.T) {
-	question := Doubt{Text: "Which is right?", Rows: []int{0}}
+	question := Question{Text: "Which is right?", Rows: []int{0}}
 	sheet := &Worksheet{Rows: []Row{{}}}
-	sheet.showDoubts(slices.Repeat([]Doubt{question}, maxTables))
-	if size := len(sheet.Rows[0].Doubt); size > maxCell+len(question.Text) {
+	sheet.showQuestions(slices.Repeat([]Question{question}, maxTables))
+	if size := len(sheet.Rows[0].Question); size > maxCell+len(question.Text) {
 		t.Errorf("the cell has %d bytes", size)
 	}
 }
@@ -252,8 +252,8 @@ func TestStepsWithoutAnyHeadingAreNotBuilt(t *testing.T) {
 
 func TestAReportListsAtMost100Faults(t *testing.T) {
 	report := &Report{
-		LeftOut: slices.Repeat([]LeftOut{{Why: "no code"}}, 130),
-		Doubts:  slices.Repeat([]Doubt{{Text: "Which?"}}, 101),
+		LeftOut:   slices.Repeat([]LeftOut{{Why: "no code"}}, 130),
+		Questions: slices.Repeat([]Question{{Text: "Which?"}}, 101),
 	}
 	text := report.Text(i18n.EN)
 	for part, want := range map[string]int{

@@ -12,7 +12,9 @@ import (
 	"github.com/motcua/motcua/adapters/annex"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/procedures"
@@ -109,21 +111,21 @@ func staffFor(t *testing.T, m *procedure.Machine) *organisation.Timeline {
 
 // actAtTheLastMinute ends each step of a case when it is due, and returns what went wrong, or "".
 func actAtTheLastMinute(t *testing.T, m *procedure.Machine, cal *calendar.Calendar, office *organisation.Timeline, now time.Time) string {
-	c, event := &casefile.Case{ID: "1", District: "d"}, casefile.EventOpen
+	c, event := &casefile.Case{ID: "1", District: "d"}, journal.EventOpen
 	for {
-		var d casefile.Decision
-		command := &casefile.Command{Event: event, Actor: "an"}
+		var d decider.Decision
+		command := &decider.Command{Event: event, Actor: "an"}
 		if m.Separates(event) { // the examiner may not decide
 			command.Actor = "binh"
 		}
-		if event == casefile.EventOpen && m.Field("place") != nil {
-			command.Inputs = []casefile.Input{{Name: "place", Text: "other"}} // the desk then records the commune's steps
+		if event == journal.EventOpen && m.Field("place") != nil {
+			command.Inputs = []journal.Input{{Name: "place", Text: "other"}} // the desk then records the commune's steps
 		}
-		must(t, casefile.Decide(m, cal, office, c, command, now, &d))
+		must(t, decider.Decide(m, cal, office, c, command, now, &d))
 		for i := range d.Entries {
 			must(t, casefile.Apply(c, &d.Entries[i]))
 		}
-		switch now, event = c.Visit.Due, c.State; {
+		switch now, event = c.StepTimer.Due, c.State; {
 		case c.Timers[0].Expired:
 			return "the total ran out before " + c.State
 		case !c.Timers[0].Active:

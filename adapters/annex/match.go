@@ -21,11 +21,11 @@ type pairing struct {
 	hasOtherCode bool    // both have codes, but share none
 	hasSameTitle bool    // ignoring case, accents and punctuation
 	hasOtherLead bool    // see [table.hasOtherLeadThan]
-	likeness     float64 // of their titles: see [likeness]
+	similarity   float64 // of their titles: see [likeness]
 	sharedRows   int     // the number of the table's rows whose keys the procedure has kept
 }
 
-// match sets amends, amendsDoubt or both in the tables that seem to amend a published procedure. A procedure is amended
+// match sets amends, amendsQuestion or both in the tables that seem to amend a published procedure. A procedure is amended
 // by at most one table, because only one can become its next version.
 func (c Catalogue) match(tables []*table) {
 	pairings := c.pairings(tables)
@@ -48,7 +48,7 @@ func (c Catalogue) match(tables []*table) {
 
 	// The remaining tables are matched by code first, and then by title. In each round the most similar title chooses
 	// first. A table that has got a question is settled too, even if it amends nothing.
-	slices.SortStableFunc(pairings, func(a, b pairing) int { return cmp.Compare(b.likeness, a.likeness) })
+	slices.SortStableFunc(pairings, func(a, b pairing) int { return cmp.Compare(b.similarity, a.similarity) })
 	for _, suggests := range []func(pairing) bool{pairing.isByCode, pairing.isByTitle} {
 		suggested := filter(pairings, suggests)
 		ofTable := map[*table][]pairing{}
@@ -84,7 +84,7 @@ func (t *table) shareWithCases(tables []*table) {
 			other.splits = t.amends
 		case isSibling && codes.Code == "":
 			other.splits = t.amends
-			other.amendsDoubt = i18n.T("This seems to be another case of «%s». Does it have the same documents and fee? If not, give it a code of its own.",
+			other.amendsQuestion = i18n.T("This seems to be another case of «%s». Does it have the same documents and fee? If not, give it a code of its own.",
 				shorten(t.amends.Title.VI, 120))
 		}
 	}
@@ -120,7 +120,7 @@ func (c Catalogue) pairings(tables []*table) (related []pairing) {
 				pair.compare(own, other)
 			}
 			// The same title does not imply a high likeness: folding ignores spaces, whereas likeness compares words.
-			if pair.hasSameCode || pair.hasSameTitle || pair.likeness >= nearTitle {
+			if pair.hasSameCode || pair.hasSameTitle || pair.similarity >= nearTitle {
 				pair.sharedRows = sharedRows(t, p.table)
 				pair.hasOtherLead = t.hasOtherLeadThan(p.table)
 				related = append(related, pair)
@@ -142,9 +142,9 @@ func newIdentity(code, title string) identity {
 	return identity{code: source.Heading{Code: code}, title: i18n.Fold(title), words: titleWords(title), plain: words(title)}
 }
 
-// likenessTo returns the [likeness] of two titles. One that begins with the other is near it, however much it adds.
-func (id identity) likenessTo(other identity) float64 {
-	shared := likeness(id.words, other.words)
+// similarityTo returns the [likeness] of two titles. One that begins with the other is near it, however much it adds.
+func (id identity) similarityTo(other identity) float64 {
+	shared := similarity(id.words, other.words)
 	if begins(id.plain, other.plain) || begins(other.plain, id.plain) {
 		return max(shared, nearTitle)
 	}
@@ -169,13 +169,13 @@ func (p *pairing) compare(own, other identity) {
 	p.hasSameCode = p.hasSameCode || own.code.HasCodeOf(other.code)
 	p.hasOtherCode = !p.hasSameCode && (p.hasOtherCode || bothHaveCodes)
 	p.hasSameTitle = p.hasSameTitle || (own.title != "" && own.title == other.title)
-	p.likeness = max(p.likeness, own.likenessTo(other))
+	p.similarity = max(p.similarity, own.similarityTo(other))
 }
 
 // isSure reports whether the table amends the procedure beyond doubt. One national code may have a procedure at each
 // level, and neither amends the other.
 func (p pairing) isSure() bool {
-	agreesInTitle := p.hasSameTitle || (p.hasSameCode && p.likeness == 1)
+	agreesInTitle := p.hasSameTitle || (p.hasSameCode && p.similarity == 1)
 
 	// Without a common code, the title may be a mere label, and the lines under it may name another procedure.
 	isContradicted := p.hasOtherCode || (p.hasOtherLead && !p.hasSameCode)
@@ -193,7 +193,7 @@ func (p pairing) isByTitle() bool {
 	}
 	// Procedures of one field have similar titles, so a near title is no evidence against two codes. A title with the
 	// same words still counts, because one of the codes may be wrong.
-	return p.likeness == 1 || (p.likeness >= nearTitle && !p.hasOtherCode)
+	return p.similarity == 1 || (p.similarity >= nearTitle && !p.hasOtherCode)
 }
 
 // propose raises the doubt about a pairing that is not sure. It lets the table amend the procedure if nothing speaks
@@ -204,17 +204,17 @@ func (p pairing) propose(hasRival bool) {
 
 	switch {
 	case !p.hasSameLevel:
-		t.amendsDoubt = i18n.T("«%s» is published for another level. Is this a new procedure? If it amends that one, name the level when you import it.", title)
+		t.amendsQuestion = i18n.T("«%s» is published for another level. Is this a new procedure? If it amends that one, name the level when you import it.", title)
 	case hasRival:
-		t.amendsDoubt = i18n.T("Several published procedures have this code or a similar title, such as «%s». Is this a new procedure? If it amends one, give it that title.", title)
+		t.amendsQuestion = i18n.T("Several published procedures have this code or a similar title, such as «%s». Is this a new procedure? If it amends one, give it that title.", title)
 	case p.hasOtherCode:
-		t.amendsDoubt = i18n.T("«%s» is published with the code %s. Is this a new procedure? If it amends that one, give it that code.", title, p.procedure.Code)
+		t.amendsQuestion = i18n.T("«%s» is published with the code %s. Is this a new procedure? If it amends that one, give it that code.", title, p.procedure.Code)
 	case p.hasSameCode:
 		t.amends = p.procedure
-		t.amendsDoubt = i18n.T("The code is that of «%s», but the title differs. Does this replace that procedure? If not, correct the code.", title)
+		t.amendsQuestion = i18n.T("The code is that of «%s», but the title differs. Does this replace that procedure? If not, correct the code.", title)
 	default:
 		t.amends = p.procedure
-		t.amendsDoubt = i18n.T("Only the title is like that of «%s». Does this replace that procedure? If not, give it a code or a title of its own.", title)
+		t.amendsQuestion = i18n.T("Only the title is like that of «%s». Does this replace that procedure? If not, give it a code or a title of its own.", title)
 	}
 }
 
@@ -299,8 +299,8 @@ func titleWords(title string) wordSet {
 	return set
 }
 
-// likeness returns the share of their words that two titles have in common, from 0 to 1.
-func likeness(a, b wordSet) float64 {
+// similarity returns the share of their words that two titles have in common, from 0 to 1.
+func similarity(a, b wordSet) float64 {
 	shared := 0
 	for word := range a {
 		if b[word] {

@@ -272,7 +272,7 @@ func TestAHeadingThatSpansTwoColumnsOfTimes(t *testing.T) {
 				if questions(report) != "column [2]" {
 					t.Fatalf("questions = %q, want column [2]:\n%s", questions(report), report.Text(i18n.EN))
 				}
-				equal(t, "the question", report.Doubts[0].Text, "There are two columns of times. "+c.question)
+				equal(t, "the question", report.Questions[0].Text, "There are two columns of times. "+c.question)
 				equal(t, "the total", totalOf(only(t, report)), "12 giờ làm việc")
 			}
 		})

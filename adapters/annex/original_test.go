@@ -81,7 +81,7 @@ func answerOriginal(report *annex.Report) {
 }
 
 // The tests of the engine, the editor and the whole program import questions.csv in place of a real annex. The only
-// kind of question that it lacks here, [annex.DoubtAmends], needs a catalogue.
+// kind of question that it lacks here, [annex.QuestionAmends], needs a catalogue.
 func TestInventedAnnexAsksEachKindOfQuestion(t *testing.T) {
 	content, err := os.ReadFile("testdata/questions.csv")
 	must(t, err)
@@ -172,7 +172,7 @@ func TestSampleLostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
 	var previous []string
 	tried := map[string]bool{}
 	for _, p := range report.Procedures {
-		lines, timed := printWithoutDoubts(report, p)
+		lines, timed := printWithoutQuestions(report, p)
 		body := strings.Join(lines[1:], "")
 		if tried[body] { // several cases differ only in their titles
 			continue
@@ -202,9 +202,9 @@ func TestSampleLostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
 	}
 }
 
-// printWithoutDoubts prints the rows of a case of the original annex with tabs, and without the causes of its five
+// printWithoutQuestions prints the rows of a case of the original annex with tabs, and without the causes of its five
 // questions. It also returns the indexes of the steps that have a time.
-func printWithoutDoubts(report *annex.Report, p annex.Procedure) (lines []string, timed []int) {
+func printWithoutQuestions(report *annex.Report, p annex.Procedure) (lines []string, timed []int) {
 	unknownDivision := regexp.MustCompile("(?i)cơ quan chuyên môn về nông nghiệp và môi trường")
 	for _, index := range p.Rows {
 		row := report.Worksheet.Rows[index]

@@ -143,5 +143,5 @@ func (t *table) remarks() (texts []string) {
 
 func (c *checker) askAboutQualifier(e *entry, text string) {
 	question := i18n.T("«%s» says more about the time than the procedure keeps. Does the limit apply without those words?", shorten(text, 300))
-	c.ask(DoubtTime, e, text, question)
+	c.ask(QuestionTime, e, text, question)
 }

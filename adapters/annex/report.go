@@ -23,8 +23,8 @@ type Report struct {
 	Procedures []Procedure `json:"procedures"`
 	// Actors lists each wording of who acts once.
 	Actors []Actor `json:"actors"`
-	// Doubts are the open questions.
-	Doubts []Doubt `json:"doubts"`
+	// Questions are the open questions.
+	Questions []Question `json:"questions"`
 	// LeftOut lists the parts of the file that did not become procedures.
 	LeftOut []LeftOut `json:"left_out"`
 	// IgnoredColumns has the headings of the columns of a catalogue sheet that were not read.
@@ -35,7 +35,7 @@ type Report struct {
 	// Readings has one entry for each of Worksheet.Rows.
 	Readings []Reading `json:"-"`
 	// Answered are the questions that the officer has closed, although their causes remain.
-	Answered []Doubt `json:"-"`
+	Answered []Question `json:"-"`
 
 	content []byte   // the worksheet that was read; nil for an annex
 	flags   []string // the flags that must be repeated when the worksheet is imported
@@ -279,11 +279,11 @@ func (r *Report) Text(lang i18n.Lang) string {
 		if left.Title != "" {
 			left.Why = "«" + left.Title + "»: " + left.Why
 		}
-		out.say("line %d: left out: %s", left.Line, left.Why)
+		out.tr("line %d: left out: %s", left.Line, left.Why)
 	}
 	out.unlisted(len(r.LeftOut))
 	if len(r.IgnoredColumns) > 0 {
-		out.say("%s «%s».", i18n.T("Columns that were not read:"), strings.Join(r.IgnoredColumns, "», «"))
+		out.tr("%s «%s».", i18n.T("Columns that were not read:"), strings.Join(r.IgnoredColumns, "», «"))
 	}
 
 	if len(r.Actors) > 0 {
@@ -293,13 +293,13 @@ func (r *Report) Text(lang i18n.Lang) string {
 		out.actor(actor)
 	}
 
-	if len(r.Doubts) > 0 {
+	if len(r.Questions) > 0 {
 		out.paragraph("Questions:")
 	}
-	for _, question := range r.Doubts[:min(len(r.Doubts), maxListed)] {
-		out.doubt(question)
+	for _, question := range r.Questions[:min(len(r.Questions), maxListed)] {
+		out.question(question)
 	}
-	out.unlisted(len(r.Doubts))
+	out.unlisted(len(r.Questions))
 
 	out.summary(r)
 	return strings.Join(out.lines, "\n") + "\n"
@@ -311,21 +311,21 @@ type reportPrinter struct {
 	lines []string
 }
 
-// say translates a message and adds it as a line.
-func (out *reportPrinter) say(msg i18n.Msg, args ...any) {
+// tr translates a message and adds it as a line.
+func (out *reportPrinter) tr(msg i18n.Msg, args ...any) {
 	out.lines = append(out.lines, i18n.T(msg, args...).In(out.lang))
 }
 
 // paragraph is like say, after an empty line.
 func (out *reportPrinter) paragraph(msg i18n.Msg, args ...any) {
 	out.lines = append(out.lines, "")
-	out.say(msg, args...)
+	out.tr(msg, args...)
 }
 
 // unlisted ends a list that is too long with the number of items that it omits.
 func (out *reportPrinter) unlisted(total int) {
 	if total > maxListed {
-		out.say("items::and %d more", total-maxListed)
+		out.tr("items::and %d more", total-maxListed)
 	}
 }
 
@@ -338,26 +338,26 @@ func (out *reportPrinter) procedure(p *Procedure) {
 
 	switch {
 	case p.IsWithheld:
-		out.say("line %d: %s is withheld", p.Line, p.Name)
+		out.tr("line %d: %s is withheld", p.Line, p.Name)
 		return // it is only a proposal so far, and the answers may change its details
 	case p.IsUnchanged:
-		out.say("line %d: %s is unchanged", p.Line, p.Name)
+		out.tr("line %d: %s is unchanged", p.Line, p.Name)
 	case p.Amends > 0 && len(p.Steps) == 0: // the steps and the total of the long form are not read
-		out.say("line %d: %s (its steps and time limits stay)", p.Line, *cmp.Or(p.File, &p.Name))
+		out.tr("line %d: %s (its steps and time limits stay)", p.Line, *cmp.Or(p.File, &p.Name))
 	default:
 		// File is nil only if Save has not set it.
-		out.say("line %d: %s (steps: %d, total: %s)", p.Line, *cmp.Or(p.File, &p.Name), len(p.Steps), total)
+		out.tr("line %d: %s (steps: %d, total: %s)", p.Line, *cmp.Or(p.File, &p.Name), len(p.Steps), total)
 	}
 
 	if p.Amends > 0 && !p.IsUnchanged { // an unchanged procedure has Amends too, but gets no new version
-		out.say("  amends %s, version %d", p.Name, p.Amends)
+		out.tr("  amends %s, version %d", p.Name, p.Amends)
 	}
 	// A commune's level is the default, so only the exception is pointed out.
 	if p.Level == province {
-		out.say("  a procedure of the province")
+		out.tr("  a procedure of the province")
 	}
 	for _, lost := range p.Lost {
-		out.say("  ! lost: %s", lost)
+		out.tr("  ! lost: %s", lost)
 	}
 	if p.Note != "" {
 		out.lines = append(out.lines, "  ! "+p.Note)
@@ -367,22 +367,22 @@ func (out *reportPrinter) procedure(p *Procedure) {
 func (out *reportPrinter) actor(actor Actor) {
 	written := shorten(actor.Written, 100)
 	if actor.At == "" {
-		out.say("  %s: %s", written, actor.Owner)
+		out.tr("  %s: %s", written, actor.Owner)
 	} else {
-		out.say("  %s: %s at %s", written, actor.Owner, actor.At)
+		out.tr("  %s: %s at %s", written, actor.Owner, actor.At)
 	}
 }
 
-func (out *reportPrinter) doubt(question Doubt) {
+func (out *reportPrinter) question(question Question) {
 	var lines []string
 	for _, line := range question.Lines {
 		lines = append(lines, strconv.Itoa(line))
 	}
 
 	if len(lines) == 0 {
-		out.say("  an added row: %s", question.Text)
+		out.tr("  an added row: %s", question.Text)
 	} else {
-		out.say("  line %s: %s", shorten(strings.Join(lines, ", "), 60), question.Text)
+		out.tr("  line %s: %s", shorten(strings.Join(lines, ", "), 60), question.Text)
 	}
 }
 
@@ -401,15 +401,15 @@ func (out *reportPrinter) summary(r *Report) {
 
 	out.paragraph("Written: %d. Unchanged: %d. Withheld: %d. Left out: %d.", written, unchanged, r.Withheld(), len(r.LeftOut))
 	if r.Worksheet == nil {
-		out.say("Lines are rows of the sheet. To correct one, change it there and import the sheet again.")
+		out.tr("Lines are rows of the sheet. To correct one, change it there and import the sheet again.")
 		return
 	}
 	if r.Withheld() > 0 {
-		out.say("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
+		out.tr("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
 	} else {
-		out.say("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
+		out.tr("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
 	}
 	if len(r.flags) > 0 {
-		out.say("The worksheet keeps no flags, so repeat %s when you import it.", strings.Join(r.flags, ", "))
+		out.tr("The worksheet keeps no flags, so repeat %s when you import it.", strings.Join(r.flags, ", "))
 	}
 }

@@ -51,7 +51,7 @@ func (r *registry) publish(corrected *Report) *Report {
 		r.Fatal(err)
 	}
 	report := r.read(string(content))
-	r.wantDoubts(report, "")
+	r.wantQuestions(report, "")
 
 	for _, p := range report.Procedures {
 		if !p.IsUnchanged {
@@ -105,16 +105,16 @@ func (r *registry) row(report *Report, text string) *Row {
 	return &report.Worksheet.Rows[r.index(report, text)]
 }
 
-// wantDoubts compares the sorted codes of the doubts.
-func (r *registry) wantDoubts(report *Report, want string) {
+// wantQuestions compares the sorted codes of the doubts.
+func (r *registry) wantQuestions(report *Report, want string) {
 	r.Helper()
 	var codes []string
-	for _, doubt := range report.Doubts {
-		codes = append(codes, doubt.Code)
+	for _, question := range report.Questions {
+		codes = append(codes, question.Code)
 	}
 	slices.Sort(codes)
 	if got := strings.Join(codes, " "); got != want {
-		r.Fatalf("doubts %q, want %q: %v", got, want, report.Doubts)
+		r.Fatalf("doubts %q, want %q: %v", got, want, report.Questions)
 	}
 }
 
@@ -122,7 +122,7 @@ func (r *registry) wantDoubts(report *Report, want string) {
 func (r *registry) wantNoChange(annex string) {
 	r.Helper()
 	report := r.read(annex)
-	r.wantDoubts(report, "")
+	r.wantQuestions(report, "")
 	for _, p := range report.Procedures {
 		if !p.IsUnchanged || len(p.Lost) > 0 {
 			r.Errorf("line %d has changed, and lost %q:\n%s\nfrom\n%s", p.Line, p.Lost, p.Text, r.files[p.Name])
@@ -132,8 +132,8 @@ func (r *registry) wantNoChange(annex string) {
 
 // checkAll accepts every row that has a doubt.
 func checkAll(report *Report) *Report {
-	for _, doubt := range report.Doubts {
-		for _, i := range doubt.Rows {
+	for _, question := range report.Questions {
+		for _, i := range question.Rows {
 			report.Worksheet.Rows[i].IsChecked = true
 		}
 	}
@@ -167,7 +167,7 @@ func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
 	annex := r.changed(goats, "Lãnh đạo Phòng Kinh tế", "Đầu mối chăn nuôi")
 	annex = r.changed(annex, goatsSign, "Hộ nuôi lùa dê về chuồng;;;\n"+goatsSign)
 	first := r.read(annex)
-	r.wantDoubts(first, "actor row")
+	r.wantQuestions(first, "actor row")
 	r.row(first, "Đầu mối").takeRole(Row{At: commune, Owner: "officer@kinh_te", IsChecked: true})
 	wait := r.row(first, "Hộ nuôi")
 	wait.Kind = KindWait
@@ -178,7 +178,7 @@ func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
 	// The amendment moves the table down by a line, and shortens the count by a day.
 	amended := r.changed(annex, goatsTitle, "(Thay cho phụ lục cũ)\n"+goatsTitle, "3 ngày", "2 ngày", "6 ngày", "5 ngày")
 	next := r.read(amended)
-	r.wantDoubts(next, "")
+	r.wantQuestions(next, "")
 	p := next.Procedures[0]
 	const want = "one_stop officer@kinh_te officer@kinh_te applicant signer"
 	if whoActs(p) != want || !strings.HasPrefix(*p.Total, "5 ") || p.Amends != 1 || p.IsUnchanged {
@@ -260,10 +260,10 @@ func TestACheckLapses(t *testing.T) {
 			r := newRegistry(t)
 			annex := r.changed(goats, c.first...)
 			first := r.read(annex)
-			if len(first.Doubts) != 1 {
-				t.Fatalf("want one doubt at first: %v", first.Doubts)
+			if len(first.Questions) != 1 {
+				t.Fatalf("want one doubt at first: %v", first.Questions)
 			}
-			if first.Doubts[0].Code == DoubtDecides {
+			if first.Questions[0].Code == QuestionDecides {
 				r.row(first, "Lấy xác nhận").Decides = false
 				r.row(first, "Ký").Decides = true
 				r.row(first, "Ký").IsChecked = true
@@ -274,7 +274,7 @@ func TestACheckLapses(t *testing.T) {
 			r.wantNoChange(annex)
 
 			next := r.read(r.changed(annex, c.next...))
-			r.wantDoubts(next, c.want)
+			r.wantQuestions(next, c.want)
 			if !r.row(next, c.decides).Decides {
 				t.Errorf("%q does not decide:\n%s", c.decides, next.Procedures[0].Text)
 			}
@@ -302,7 +302,7 @@ func TestCorrectedAndAddedRowsAreTakenOver(t *testing.T) {
 		lines = append(lines, line)
 	}
 	next := r.read(strings.Join(lines, "\n"))
-	r.wantDoubts(next, "")
+	r.wantQuestions(next, "")
 
 	p := next.Procedures[0]
 	if whoActs(p) != whoActs(published) || p.Steps[1].Within != published.Steps[1].Within || p.Steps[3].Issues == "" {
@@ -338,7 +338,7 @@ func TestAnImpliedWaitGoesWithItsPhase(t *testing.T) {
 	r.wantNoChange(annex)
 
 	next := r.read(goats)
-	r.wantDoubts(next, "")
+	r.wantQuestions(next, "")
 	if got := whoActs(next.Procedures[0]); got != once {
 		t.Errorf("got %s, want %s", got, once)
 	}
@@ -368,7 +368,7 @@ func TestCorrectedHeadingsAndColumnsAreReusedElsewhere(t *testing.T) {
 	r.wantNoChange(annex)
 
 	other := r.read(r.changed(annex, goatsTitle, "2. Đăng ký trại cừu (Mã TTHC: 1.900078)\n"))
-	r.wantDoubts(other, "")
+	r.wantQuestions(other, "")
 	if p := other.Procedures[0]; p.Amends != 0 || len(p.Steps) != 4 {
 		t.Errorf("got %+v", p)
 	}
@@ -395,7 +395,7 @@ func TestOnlyAnActorThatNamesABodyIsReusedElsewhere(t *testing.T) {
 	// One annex has the same procedure and a new one, with the same words.
 	sheep := r.changed(annex[len("THỦ TỤC HÀNH CHÍNH CẤP XÃ\n"):], goatsTitle, "2. Đăng ký trại cừu (Mã TTHC: 1.900078)\n")
 	next := r.read(annex + sheep)
-	r.wantDoubts(next, "actor")
+	r.wantQuestions(next, "actor")
 	old, added := next.Procedures[0], next.Procedures[1]
 	if !old.IsUnchanged || old.IsWithheld || !added.IsWithheld || added.Steps[1].Owner != "officer@nong_nghiep" {
 		t.Errorf("got %+v\nand %+v", old, added)
@@ -422,7 +422,7 @@ func TestEditsByHandStayUnlessTheAnnexChangesTheSameKey(t *testing.T) {
 	r.wantNoChange(goats)
 
 	next := r.read(r.changed(goats, "Soát xét thẻ", "Duyệt dự thảo", "3 ngày", "4 ngày", "6 ngày", "7 ngày"))
-	r.wantDoubts(next, "")
+	r.wantQuestions(next, "")
 	p := next.Procedures[0]
 	for _, want := range []string{"version: 2", "fee: 5000", "Gắn biển", "Duyệt dự thảo"} {
 		if file, _, _ := strings.Cut(string(p.Text), "annex: |"); !strings.Contains(file, want) {
@@ -449,9 +449,9 @@ func TestEditsByHandStayUnlessTheAnnexChangesTheSameKey(t *testing.T) {
 func TestATableIsMatchedByItsCodeAndTitle(t *testing.T) {
 	const code = " (Mã TTHC: 1.900077)"
 	for name, c := range map[string]struct {
-		edits  []string
-		amends int
-		doubts string
+		edits     []string
+		amends    int
+		questions string
 	}{
 		"both agree":               {nil, 1, ""},
 		"the title alone":          {[]string{code, ""}, 1, ""},
@@ -467,7 +467,7 @@ func TestATableIsMatchedByItsCodeAndTitle(t *testing.T) {
 
 			annex := r.changed(goats, c.edits...)
 			next := r.read(annex)
-			r.wantDoubts(next, c.doubts)
+			r.wantQuestions(next, c.questions)
 			if p := next.Procedures[0]; p.Amends != c.amends || (p.Name == r.names[0]) != (c.amends > 0) {
 				t.Errorf("%s amends %d, want %d", p.Name, p.Amends, c.amends)
 			}
@@ -489,7 +489,7 @@ legal: {basis: [Luật Chăn nuôi]}
 roles: {desk: Một cửa}
 open: {by: desk, to: pay}
 states:
-  pay: {title: Nộp phí, owner: desk, within: 1 ngày, moves: {paid: done}}
+  pay: {title: Nộp phí, owner: desk, within: 1 ngày, transitions: {paid: done}}
   done: {title: Xong, end: done}
 `))
 
@@ -521,7 +521,7 @@ steps:
 		r := newRegistry(t)
 		r.put("goats", []byte(byHand+rows))
 		next := r.read(goats)
-		r.wantDoubts(next, "")
+		r.wantQuestions(next, "")
 
 		p := next.Procedures[0]
 		names := fmt.Sprint(p.Steps[0].Name, " ", p.Steps[1].Name, " ", p.Steps[3].Name)

@@ -135,15 +135,15 @@ func TestTheLastSignerDecidesIfOnlyDeliveryFollows(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			rows := strings.Split(table, " > ")
 			want := slices.IndexFunc(rows, func(row string) bool { return row[0] == '*' || row[0] == '?' })
-			wantsDoubt := rows[want][0] == '?'
+			wantsQuestion := rows[want][0] == '?'
 			rows[want] = rows[want][1:]
 
 			report := imported(t, annexOf(rows...))
 			steps := slices.DeleteFunc(report.Procedures[0].Steps, func(s Step) bool { return s.WaitsFor != "" })
 			got := slices.IndexFunc(steps, func(s Step) bool { return s.Decides })
-			hasDoubt := slices.ContainsFunc(report.Doubts, func(d Doubt) bool { return d.Code == DoubtDecides })
-			if got != want || hasDoubt != wantsDoubt {
-				t.Errorf("step %d decides, with a doubt: %t; want %d, %t", got+1, hasDoubt, want+1, wantsDoubt)
+			hasQuestion := slices.ContainsFunc(report.Questions, func(d Question) bool { return d.Code == QuestionDecides })
+			if got != want || hasQuestion != wantsQuestion {
+				t.Errorf("step %d decides, with a doubt: %t; want %d, %t", got+1, hasQuestion, want+1, wantsQuestion)
 			}
 		})
 	}

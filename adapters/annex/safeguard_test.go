@@ -11,7 +11,7 @@ import (
 func TestAHandOverBeforeTheDecisionIsAskedAbout(t *testing.T) {
 	const handOver = "B5;Trả kết quả;Bộ phận Một cửa;0 ngày\n"
 	const posting = ";Niêm yết công khai 15 ngày;;\n"
-	for name, c := range map[string]struct{ ending, doubts string }{
+	for name, c := range map[string]struct{ ending, questions string }{
 		"before the signature":  {handOver + goatsSign, "decides"},
 		"before sealing too":    {handOver + goatsSign + "B6;Đóng dấu;Văn thư;0 ngày\n", "decides"},
 		"after the signature":   {goatsSign + handOver, ""},
@@ -25,7 +25,7 @@ func TestAHandOverBeforeTheDecisionIsAskedAbout(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRegistry(t)
 			report := r.read(r.changed(goats, goatsSign, c.ending))
-			r.wantDoubts(report, c.doubts)
+			r.wantQuestions(report, c.questions)
 			r.publish(checkAll(report))
 		})
 	}
@@ -36,7 +36,7 @@ func TestAnEarlierCheckDoesNotAcceptAHandOverBeforeTheDecision(t *testing.T) {
 	report := r.read(r.changed(goats, goatsSign, "B5;Trả kết quả;Bộ phận Một cửa;0 ngày\n"+goatsSign))
 	r.row(report, "Ký thẻ").Decides = false
 	r.row(report, "Ký thẻ").IsChecked = true
-	r.wantDoubts(reimported(t, report), "decides")
+	r.wantQuestions(reimported(t, report), "decides")
 }
 
 func TestAMarkedTitleKeepsItsNewTotal(t *testing.T) {
@@ -80,7 +80,7 @@ func TestASerialNumberGivesWayToTheName(t *testing.T) {
 }
 
 func TestALineWithAColonMayBeTheTitle(t *testing.T) {
-	for lines, doubts := range map[string]string{
+	for lines, questions := range map[string]string{
 		"Quy trình số 11\nVề việc: Cấp thẻ\n":       "row",
 		"Quy trình nội bộ\nTên thủ tục: Cấp thẻ\n":  "row",
 		"Quy trình số 11\nMã TTHC: 1.900077\n":      "",
@@ -88,7 +88,7 @@ func TestALineWithAColonMayBeTheTitle(t *testing.T) {
 	} {
 		t.Run(lines, func(t *testing.T) {
 			r := newRegistry(t)
-			r.wantDoubts(r.read(r.changed(goats, goatsTitle, lines)), doubts)
+			r.wantQuestions(r.read(r.changed(goats, goatsTitle, lines)), questions)
 		})
 	}
 }
@@ -100,7 +100,7 @@ func TestAnEqualTitleOverOtherLinesIsAskedAbout(t *testing.T) {
 	r.wantNoChange(annex)
 
 	other := r.changed(annex, "Cấp thẻ", "Đăng ký khai tử", "Kiểm đếm đàn dê", "Xác minh")
-	r.wantDoubts(r.read(other), "amends")
+	r.wantQuestions(r.read(other), "amends")
 	r.publish(checkAll(r.read(other)))
 	r.wantNoChange(other)
 }
@@ -109,7 +109,7 @@ func TestADocumentThatTheDeskIssuesUnsignedIsAskedAbout(t *testing.T) {
 	r := newRegistry(t)
 	report := r.read(goats)
 	r.row(report, "Nhận hồ sơ").Issues = "Giấy chứng nhận"
-	r.wantDoubts(reimported(t, report), "row")
+	r.wantQuestions(reimported(t, report), "row")
 
 	r.row(report, "Nhận hồ sơ").IsChecked = true
 	r.publish(report)

@@ -124,7 +124,7 @@ type listTable struct {
 	headings   []string
 	columns    []int // the position of each column among the headings, or -1
 	repealLine int   // the row of the headings if they say that the procedures are repealed, or 0
-	fault      error // why no row of the table can be imported, or nil
+	diagnostic error // why no row of the table can be imported, or nil
 }
 
 // newListTable returns the table that begins with a row of headings.
@@ -139,13 +139,13 @@ func newListTable(r officefile.Row) *listTable {
 	isOfRepeal := func(heading string) bool {
 		return repealWords().MatchString(heading) && !has(words(heading), "sua doi")
 	}
-	table.fault = table.checkDistinctColumns()
-	if table.fault == nil && slices.ContainsFunc(table.headings, isOfRepeal) {
+	table.diagnostic = table.checkDistinctColumns()
+	if table.diagnostic == nil && slices.ContainsFunc(table.headings, isOfRepeal) {
 		table.repealLine = r.Line
 	}
 
 	if !isListHeading(r.Cells) {
-		table.fault = i18n.NewError("the row is not under headings for a title, a time limit and a fee; add the missing columns to its table")
+		table.diagnostic = i18n.NewError("the row is not under headings for a title, a time limit and a fee; add the missing columns to its table")
 	}
 	return table
 }
@@ -167,7 +167,7 @@ func (t *listTable) checkDistinctColumns() error {
 // ignoredColumns names the columns that have a text in some row but are not read, apart from the numbers of the rows.
 func (s *catalogueSheet) ignoredColumns(lang i18n.Lang) (names []string) {
 	for _, r := range s.rows {
-		if r.table.fault != nil {
+		if r.table.diagnostic != nil {
 			continue
 		}
 		for position, heading := range r.table.headings {

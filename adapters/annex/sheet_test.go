@@ -47,10 +47,10 @@ func checkSheet(t *testing.T, content []byte) *Report {
 	must(t, err)
 	for _, p := range report.Procedures {
 		must(t, lint(p.Text))
-		_, _, faults := source.Lint("", p.Text, nil)
-		for _, fault := range faults {
-			if fault.Code == "C74" || fault.Code == "C75" {
-				t.Errorf("row %d: %v", p.Line, fault)
+		_, _, diags := source.Lint("", p.Text, nil)
+		for _, diag := range diags {
+			if diag.Code == "C74" || diag.Code == "C75" {
+				t.Errorf("row %d: %v", p.Line, diag)
 			}
 		}
 		opts.Catalogue.add(p.Text, 2, true)
@@ -255,8 +255,8 @@ func TestASheetCompletesTheShippedProcedures(t *testing.T) {
 func TestATitleThatBeginsWithAnotherIsAskedAbout(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(r.changed(goats, goatsTitle, "1. Cấp thẻ\n")))
-	r.wantDoubts(r.read(goats), DoubtAmends)
-	r.wantDoubts(r.read(listHeading+goatsRow), DoubtAmends)
+	r.wantQuestions(r.read(goats), QuestionAmends)
+	r.wantQuestions(r.read(listHeading+goatsRow), QuestionAmends)
 	wantParts(t, r.publishRow("1.900077;Cấp thẻ").Text, "procedure: cap-the\n", "code: [1.900077]")
 }
 
@@ -289,27 +289,27 @@ func TestTheSectorComesFromTheHeadingAbove(t *testing.T) {
 
 func TestWordsBesideALimitAreKeptOrAskedAbout(t *testing.T) {
 	for qualifier, want := range map[string]string{
-		" (nhận sau 15 giờ thì tính từ hôm sau)": DoubtTime,
-		" (trước 15h00)":                   DoubtTime,
-		" kể từ ngày nộp thuế":             DoubtTime,
-		", không kể thời gian niêm yết":    DoubtTime,
-		" cho mỗi thửa":                    DoubtTime,
+		" (nhận sau 15 giờ thì tính từ hôm sau)": QuestionTime,
+		" (trước 15h00)":                   QuestionTime,
+		" kể từ ngày nộp thuế":             QuestionTime,
+		", không kể thời gian niêm yết":    QuestionTime,
+		" cho mỗi thửa":                    QuestionTime,
 		" kể từ ngày nhận đủ hồ sơ hợp lệ": "",
 	} {
 		r := newRegistry(t)
 		for _, place := range []string{"3 ngày", "6 ngày làm việc", "Tổng thời gian"} {
-			r.wantDoubts(r.read(r.changed(goats, place, place+qualifier)), want)
+			r.wantQuestions(r.read(r.changed(goats, place, place+qualifier)), want)
 		}
-		r.wantDoubts(r.read(r.changed(goats, goatsTitle, goatsTitle+"Thời hạn: 6 ngày"+qualifier+"\n")), want)
+		r.wantQuestions(r.read(r.changed(goats, goatsTitle, goatsTitle+"Thời hạn: 6 ngày"+qualifier+"\n")), want)
 	}
 
 	r := newRegistry(t)
 	remarked := goats + "Ghi chú: hồ sơ nhận sau 15 giờ tính từ hôm sau\n"
-	r.wantDoubts(r.read(remarked), DoubtTime)
+	r.wantQuestions(r.read(remarked), QuestionTime)
 
 	for _, content := range []string{goats, listHeading + goatsRow} {
 		report := r.read(r.changed(content, "làm việc", "làm việc (giờ chốt 15:00)"))
-		r.wantDoubts(report, "")
+		r.wantQuestions(report, "")
 		wantParts(t, allTexts(report), "ngày làm việc, giờ chốt 15:00\n")
 	}
 }

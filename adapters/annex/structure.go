@@ -38,9 +38,9 @@ type table struct {
 	// sector is that of the last heading before its first step that names one, or "".
 	sector string
 
-	// amends is the procedure of which it is the next version, or nil. amendsDoubt asks about that, or is zero.
-	amends      *published
-	amendsDoubt i18n.Text
+	// amends is the procedure of which it is the next version, or nil. amendsQuestion asks about that, or is zero.
+	amends         *published
+	amendsQuestion i18n.Text
 	// splits is the procedure of a catalogue sheet of which it is a further case, or nil.
 	splits *published
 }
@@ -275,7 +275,7 @@ func (t *table) keptRows() []Row {
 	for _, e := range slices.Concat(actors, rows) {
 		copied := *e.Row
 		copied.Line = 0
-		copied.Doubt = ""
+		copied.Question = ""
 		copied.Cells = slices.Clone(copied.Cells)
 		kept = append(kept, copied)
 	}

@@ -132,8 +132,8 @@ func checkTidiedTable(t *testing.T, report *annex.Report, want tidiedTable, deci
 		t.Fatal("nobody has written down which of its rows decides")
 	}
 	proposed := p.Steps[slices.IndexFunc(p.Steps, func(s annex.Step) bool { return s.Decides })]
-	isAsked := slices.ContainsFunc(report.Doubts, func(d annex.Doubt) bool {
-		return d.Code == annex.DoubtDecides && slices.Contains(d.Lines, proposed.Line)
+	isAsked := slices.ContainsFunc(report.Questions, func(d annex.Question) bool {
+		return d.Code == annex.QuestionDecides && slices.Contains(d.Lines, proposed.Line)
 	})
 	if !isAsked {
 		equal(t, "the line that decides without a doubt", proposed.Line, decidingLine)

@@ -38,8 +38,8 @@ type Row struct {
 	Issues string
 	// IsChecked accepts the row as it stands, which closes its doubts.
 	IsChecked bool
-	// Doubt has the open questions about the row. [Read] sets it, and never reads it.
-	Doubt string
+	// Question has the open questions about the row. [Read] sets it, and never reads it.
+	Question string
 	// Cells are those of the annex. A row of KindColumns has their meanings, and an actor has its words in the first.
 	Cells []string
 }
@@ -80,7 +80,7 @@ const (
 )
 
 // markColumns are the names of the columns before those of the annex.
-var markColumns = []string{"line", "key", "kind", "at", "owner", "decides", "issues", "checked", "doubt"}
+var markColumns = []string{"line", "key", "kind", "at", "owner", "decides", "issues", "checked", "question"}
 
 // tick is the text of a mark that is set.
 const tick = "x"
@@ -112,7 +112,7 @@ func (w *Worksheet) Records() [][]string {
 		if r.Line != 0 {
 			line = strconv.Itoa(r.Line)
 		}
-		marks := []string{line, r.Key, string(r.Kind), r.At, r.Owner, ticks[r.Decides], r.Issues, ticks[r.IsChecked], r.Doubt}
+		marks := []string{line, r.Key, string(r.Kind), r.At, r.Owner, ticks[r.Decides], r.Issues, ticks[r.IsChecked], r.Question}
 		records = append(records, slices.Concat(marks, r.Cells, make([]string, width-len(r.Cells))))
 	}
 	return records

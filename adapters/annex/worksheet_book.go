@@ -60,15 +60,15 @@ func (w *Worksheet) markLayout(translate func(glossary, string) string) []render
 	}
 
 	layouts := map[string]render.TextColumn{
-		"line":    {Width: 6},
-		"key":     {Width: 14, IsHidden: true}, // it means nothing to a person
-		"kind":    {Width: 17, Choices: translateAll(kinds, kindWords, translate), IsClosed: true},
-		"at":      {Width: 16, Choices: translateAll(offices, officeWords, translate)},
-		"owner":   {Width: 21, Choices: translateAll(owners, ownerWords, translate)},
-		"decides": {Width: 8, Choices: []string{tick}},
-		"issues":  {Width: 12},
-		"checked": {Width: 9, Choices: []string{tick}},
-		"doubt":   {Width: 32},
+		"line":     {Width: 6},
+		"key":      {Width: 14, IsHidden: true}, // it means nothing to a person
+		"kind":     {Width: 17, Choices: translateAll(kinds, kindWords, translate), IsClosed: true},
+		"at":       {Width: 16, Choices: translateAll(offices, officeWords, translate)},
+		"owner":    {Width: 21, Choices: translateAll(owners, ownerWords, translate)},
+		"decides":  {Width: 8, Choices: []string{tick}},
+		"issues":   {Width: 12},
+		"checked":  {Width: 9, Choices: []string{tick}},
+		"question": {Width: 32},
 	}
 	var columns []render.TextColumn
 	for _, name := range markColumns {
@@ -155,7 +155,7 @@ func rowLayout(r Row, cells []string) render.TextRow {
 	case KindPhase, KindTotal:
 		layout.IsBold = true
 	}
-	if r.Doubt != "" {
+	if r.Question != "" {
 		layout.Tint = render.TintYellow
 	}
 

@@ -25,7 +25,7 @@ func answeredSheet() *Worksheet {
 		{Line: 2, Kind: KindColumns, IsChecked: true, Cells: []string{"number", "duty", "actor", "time", "time:island", "-"}},
 		{Line: 3, Key: "k4", Kind: KindStep, Owner: "one_stop", Cells: []string{"01", "- Nhận; + ghi \"sổ\"", "Một cửa", "0,5", "1/2", "=1+1"}},
 		{Line: 4, Key: "k5", Kind: KindStep, At: "thue", Issues: "@Thông báo", Cells: []string{"3.10", "bước", "Đầu mối", "02", "3", "-5"}},
-		{Kind: KindWait, Owner: "applicant", Doubt: "Ai chờ?", Cells: []string{"", "Nộp thuế <&>"}},
+		{Kind: KindWait, Owner: "applicant", Question: "Ai chờ?", Cells: []string{"", "Nộp thuế <&>"}},
 		{Line: 6, Key: "k6", Kind: KindStep, Decides: true, Cells: []string{"4", "Ký", "Chủ tịch", "1", "1", "+1"}},
 	}}
 }
@@ -50,7 +50,7 @@ func checkReadsAs(t *testing.T, content []byte, want *Worksheet) {
 
 	want = &Worksheet{Rows: slices.Clone(want.Rows)}
 	for i := range want.Rows {
-		want.Rows[i].Doubt = ""
+		want.Rows[i].Question = ""
 	}
 	if diff := cmp.Diff(filledCells(want), filledCells(got)); diff != "" {
 		t.Errorf("cells from readWorksheet (-want +got):\n%s", diff)
@@ -96,7 +96,7 @@ func TestWorksheetFileIsReadBack(t *testing.T) {
 func TestWorksheetCSVIsEnglishAndHasNoFormula(t *testing.T) {
 	text := string(fileOf(t, answeredSheet(), "w.csv", i18n.VI))
 	for _, want := range []string{
-		"\ufeffline,key,kind,at,owner,decides,issues,checked,doubt",
+		"\ufeffline,key,kind,at,owner,decides,issues,checked,question",
 		",columns,,,,,x,,number,duty,actor,time,time:island,'-\n",
 		`,01,"'- Nhận;' + ghi ""sổ""",Một cửa,"0,5",1/2,'=1+1` + "\n",
 		",'@Thông báo,",

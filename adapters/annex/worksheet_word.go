@@ -20,7 +20,7 @@ var (
 	sheetWords   = glossary{"worksheet": "bảng đọc"}
 	headingWords = glossary{
 		"line": "dòng", "key": "mã dòng", "kind": "loại dòng", "at": "cơ quan", "owner": "vai trò",
-		"decides": "quyết định", "issues": "kết quả trung gian", "checked": "đã kiểm tra", "doubt": "câu hỏi",
+		"decides": "quyết định", "issues": "kết quả trung gian", "checked": "đã kiểm tra", "question": "câu hỏi",
 	}
 	kindWords = glossary{
 		"title": "tên thủ tục", "heading": "tiêu đề bảng", "phase": "giai đoạn", "step": "bước",

@@ -27,17 +27,17 @@ func (c *call) createToken(
 	},
 ) (doc authview.Token, err error) {
 	client := c.Access.As(c.caller, c.lang)
-	life := time.Duration(in.Body.Days) * 24 * time.Hour
+	lifetime := time.Duration(in.Body.Days) * 24 * time.Hour
 
 	if s := in.Body.Service; s != nil {
-		return client.NewServiceToken(c.ctx(), in.Body.District, *s, life)
+		return client.NewServiceToken(c.ctx(), in.Body.District, *s, lifetime)
 	}
 
 	// The token of the caller belongs to their own district. Ignoring the field would let them expect another.
 	if in.Body.District != "" {
 		return doc, c.invalid("body.district", "goes only with service")
 	}
-	return client.NewToken(c.ctx(), "", "", life) // the district and the officer default to the caller's
+	return client.NewToken(c.ctx(), "", "", lifetime) // the district and the officer default to the caller's
 }
 
 func (c *call) revokeToken(

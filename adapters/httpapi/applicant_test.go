@@ -33,7 +33,7 @@ data:
   promised: {type: date, title: Ngày hẹn mới | New date}
   fee_due: {type: money, title: Phí | Fee}
   fee_paid: {type: money, title: Đã nộp | Paid}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế chợ], within: 5 working days, paused_in: [supplement, payment], warn_at: 1 working day before}
 open: {title: Nộp hồ sơ | Apply, by: [applicant, desk], needs: [trader, metres, plan], issues: receipt, to: check}
 everywhere:
@@ -43,7 +43,7 @@ states:
     owner: desk
     duty: Kiểm tra | Check it
     within: 2 working days
-    moves:
+    transitions:
       ask: {title: Yêu cầu bổ sung | Ask, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       apologise: {title: Xin lỗi | Apologise, needs: [reason, promised], at_most: 1, issues: apology}
       charge: {title: Tính phí | Charge, needs: [fee_due], issues: notice, to: payment}
@@ -52,7 +52,7 @@ states:
     duty: Theo dõi | Follow it up
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       supplied: {title: Bổ sung | Send the documents, by: [applicant, desk], needs: ["plan?", "photo?"], to: check}
       lapse: {title: Không bổ sung | Never supplied, after: expiry, to: lapsed}
   payment:
@@ -61,14 +61,14 @@ states:
     waits_for: applicant
     task: payment
     within: 10 days
-    moves:
+    transitions:
       paid: {title: Đã nộp | Paid, by: [program, desk], needs: [fee_paid], when: data.fee_paid >= data.fee_due, to: issue}
       unpaid: {title: Không nộp | Never paid, after: expiry, to: lapsed}
   issue:
     owner: desk
     duty: Cấp phép | Issue the permit
     within: 1 working day
-    moves:
+    transitions:
       grant: {title: Cấp phép | Grant, needs: [permit], issues: result, to: done}
   done: {title: Đã cấp | Granted, outcome: done}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
@@ -155,7 +155,7 @@ func (w *fixture) desk() *engine.Client {
 	return w.As(view.Identity{District: "xa-p", Officer: "thu"})
 }
 
-func (w *fixture) move(t testing.TB, number, event string, input map[string]any) {
+func (w *fixture) transition(t testing.TB, number, event string, input map[string]any) {
 	t.Helper()
 	_, err := w.desk().Do(t.Context(), number, engine.Command{Event: event, Input: input})
 	check(t, err)
@@ -167,8 +167,8 @@ func (w response) badFields() string {
 	var problem wire.Problem
 	w.expect(http.StatusUnprocessableEntity, &problem)
 	var all []string
-	for _, fault := range problem.Faults {
-		all = append(all, fault.Field+":"+fault.Code)
+	for _, diag := range problem.FieldErrors {
+		all = append(all, diag.Field+":"+diag.Code)
 	}
 	slices.Sort(all)
 	return strings.Join(all, " ")
@@ -204,7 +204,7 @@ func tourAsApplicant(t *testing.T, record func(operation, method, path, body str
 	post("applicant-apply", "/cases", hoa.application(t, "xa-p"))
 
 	const number = "xa-p-261116-0001"
-	w.move(t, number, "ask", map[string]any{"reason": "There is no photograph of the stall", "lacks": "photo"})
+	w.transition(t, number, "ask", map[string]any{"reason": "There is no photograph of the stall", "lacks": "photo"})
 	asked := hoa.read(t, number)
 	get("applicant-cases", "/cases")
 	get("applicant-case", "/cases/"+number)
@@ -271,9 +271,9 @@ func TestALoginAndAReceiptAreServedAlike(t *testing.T) {
 			if by == "receipt" {
 				hoa, stranger = w.receipt(number, opened.Code), w.receipt(other.Number, other.Code)
 			}
-			w.move(t, number, "note", map[string]any{"reason": "Between ourselves"})
-			w.move(t, number, "apologise", map[string]any{"reason": "The market <is> flooded", "promised": "2026-12-01"})
-			w.move(t, number, "ask", map[string]any{"reason": "Two are missing", "lacks": []string{"plan", "photo"}})
+			w.transition(t, number, "note", map[string]any{"reason": "Between ourselves"})
+			w.transition(t, number, "apologise", map[string]any{"reason": "The market <is> flooded", "promised": "2026-12-01"})
+			w.transition(t, number, "ask", map[string]any{"reason": "Two are missing", "lacks": []string{"plan", "photo"}})
 
 			if shown := hoa.get(t, "/cases/"+number); strings.Contains(shown.Body.String(), "ourselves") {
 				t.Errorf("the applicant sees a note: %s", shown.Body)
@@ -306,7 +306,7 @@ func TestALoginAndAReceiptAreServedAlike(t *testing.T) {
 			}
 			hoa.post(t, action, `{"input": {}}`).expect(http.StatusConflict)
 
-			w.move(t, number, "charge", map[string]any{"fee_due": 90000})
+			w.transition(t, number, "charge", map[string]any{"fee_due": 90000})
 			if fee := hoa.read(t, number).Asks[0]; *fee.Amount != 90000 || len(fee.Actions) > 0 {
 				t.Errorf("the fee is asked as %+v", fee)
 			}
@@ -321,9 +321,9 @@ func TestAResultIsOnlyDownloaded(t *testing.T) {
 	const permit = "%PDF-1.7 the permit"
 	signed, err := w.desk().Upload(t.Context(), strings.NewReader(permit))
 	check(t, err)
-	w.move(t, opened.Number, "charge", map[string]any{"fee_due": 1})
-	w.move(t, opened.Number, "paid", map[string]any{"fee_paid": 1})
-	w.move(t, opened.Number, "grant", map[string]any{"permit": signed.ID})
+	w.transition(t, opened.Number, "charge", map[string]any{"fee_due": 1})
+	w.transition(t, opened.Number, "paid", map[string]any{"fee_paid": 1})
+	w.transition(t, opened.Number, "grant", map[string]any{"permit": signed.ID})
 
 	path := paperPath(t, hoa.read(t, opened.Number), "file")
 	got := hoa.get(t, path, "Accept: text/html").expect(http.StatusOK)

@@ -24,7 +24,7 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 		strings.Repeat("a long scan", 300000): "application/octet-stream attachment",
 	} {
 		var sent render.UploadedAttachment
-		var c view.Answer
+		var c view.CommandResult
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", text).expect(http.StatusCreated, &sent)
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
 			`{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2", "declaration": "`+sent.ID+`"}}`).expect(http.StatusCreated, &c)
@@ -49,7 +49,7 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 func TestAnAttachmentHasNamedFilesInOrder(t *testing.T) {
 	w := newFixture(t)
 	var first, second render.UploadedAttachment
-	var c view.Answer
+	var c view.CommandResult
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "%PDF-1.7").expect(http.StatusCreated, &first)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", "PK", "File-Name: t%E1%BB%9D%20khai.docx").expect(http.StatusCreated, &second)
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2",

@@ -66,9 +66,9 @@ func (c *call) readBody(isJSON bool) error {
 
 	scanned := scanJSON(body, maxValues)
 	c.bodyTexts = scanned.texts
-	if !scanned.fault.IsZero() {
+	if !scanned.diagnostic.IsZero() {
 		problem := newProblem(web.CodeBody, c.lang)
-		problem.Detail = scanned.fault.In(c.lang)
+		problem.Detail = scanned.diagnostic.In(c.lang)
 		problem.Place = c.safePlace(scanned.place) // the place may contain names that the caller has made up
 		return problem
 	}
@@ -94,16 +94,16 @@ func (c *call) readProblem(err error) error {
 // silently keep the last of two members with the same name.
 type jsonScanner struct {
 	*json.Decoder
-	texts []inputText // every string and member name seen, and the numbers of a command's input
-	fault i18n.Text   // the first fault found
-	place string      // where that fault is
+	texts      []inputText // every string and member name seen, and the numbers of a command's input
+	diagnostic i18n.Text   // the first fault found
+	place      string      // where that fault is
 
 	valuesLeft int // how many more the document may have
 }
 
 // fail records a fault and returns false.
 func (sc *jsonScanner) fail(place string, msg i18n.Msg, args ...any) bool {
-	sc.fault = i18n.T(msg, args...)
+	sc.diagnostic = i18n.T(msg, args...)
 	sc.place = place
 	return false
 }
@@ -113,7 +113,7 @@ func scanJSON(body []byte, maxValues int) *jsonScanner {
 	sc := &jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body)), valuesLeft: maxValues}
 	sc.UseNumber()
 	if !utf8.Valid(body) {
-		sc.fault = i18n.T("not valid UTF-8")
+		sc.diagnostic = i18n.T("not valid UTF-8")
 		return sc
 	}
 
@@ -121,7 +121,7 @@ func scanJSON(body []byte, maxValues int) *jsonScanner {
 		return sc
 	}
 	if _, err := sc.Token(); err != io.EOF { //nolint:errorlint // encoding/json does not wrap it
-		sc.fault = i18n.T("there is extra data after the JSON document")
+		sc.diagnostic = i18n.T("there is extra data after the JSON document")
 	}
 	return sc
 }
@@ -264,27 +264,27 @@ var inputExamples = map[string]string{
 }
 
 // translateValidation puts one of huma's validation errors into the caller's language.
-func (c *call) translateValidation(fault *huma.ErrorDetail) wire.InvalidInput {
+func (c *call) translateValidation(diag *huma.ErrorDetail) wire.InvalidInput {
 	// A client that sends a member which has moved into input is shown how to write it. That advice would be wrong in
 	// an operation that takes no input, where a member of the same name, such as officer, may be valid.
-	member, isInBody := strings.CutPrefix(fault.Location, "body.")
+	member, isInBody := strings.CutPrefix(diag.Location, "body.")
 	example, isFormerMember := inputExamples[member]
 	if isInBody && isFormerMember && c.takesInput() {
 		detail := i18n.T("«%s» has been replaced by «input»; write it like %s", member, example)
-		return wire.InvalidInput{Place: fault.Location, Code: "unknown", Detail: detail.In(c.lang)}
+		return wire.InvalidInput{Place: diag.Location, Code: "unknown", Detail: detail.In(c.lang)}
 	}
 
 	for _, known := range validationMessages {
-		match := known.pattern.FindStringSubmatchIndex(fault.Message)
+		match := known.pattern.FindStringSubmatchIndex(diag.Message)
 		if match == nil {
 			continue
 		}
-		detail := known.pattern.ExpandString(nil, known.message.In(c.lang), fault.Message, match)
+		detail := known.pattern.ExpandString(nil, known.message.In(c.lang), diag.Message, match)
 
 		// safePlace cuts off the name of an unknown field. Put it back if it looks like a programmer's.
-		place := c.safePlace(fault.Location)
-		if known.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(fault.Location, place)) {
-			place = fault.Location
+		place := c.safePlace(diag.Location)
+		if known.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(diag.Location, place)) {
+			place = diag.Location
 		}
 		return wire.InvalidInput{Place: place, Code: known.code, Detail: string(detail)}
 	}

@@ -35,19 +35,19 @@ func (c *call) openCase(
 		wire.IdempotencyParam
 		Body wire.Opening
 	},
-) (doc view.Answer, err error) {
+) (doc view.CommandResult, err error) {
 	return c.answer(c.within(in.Body.District).OpenCase(c.ctx(), openingOf(&in.Body, in.Key)))
 }
 
 // answer turns the result of a command into the response.
-func (c *call) answer(result engine.Result, err error) (doc view.Answer, _ error) {
+func (c *call) answer(result engine.Result, err error) (doc view.CommandResult, _ error) {
 	if err != nil {
 		return doc, err
 	}
 
 	doc, err = c.client.Describe(c.ctx(), result)
 	c.location = "/cases/" + doc.ID
-	c.base = doc.Base
+	c.etag = doc.ETag
 	return doc, err
 }
 
@@ -83,15 +83,15 @@ func (c *call) doCommand(
 	in *struct {
 		wire.CaseParam
 		wire.IdempotencyParam
-		Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it, which is its base in quotes. The command fails with 412 if the case has changed since, and a program's move without it fails with 428" example:"\"3-9f2c1a7be0d34455\""`
+		Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it, which is its etag in quotes. The command fails with 412 if the case has changed since, and a program's move without it fails with 428" example:"\"3-9f2c1a7be0d34455\""`
 		Body  wire.Command
 	},
-) (doc view.Answer, err error) {
+) (doc view.CommandResult, err error) {
 	cmd := commandOf(&in.Body.Form, in.Body.Event, in.Key)
 	// An empty header is a client's mistake. Taking it for an absent one would drop the check without a word.
 	hasHeader := len(c.r.Header.Values("If-Match")) > 0
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
-		cmd.Base = match[1]
+		cmd.IfMatch = match[1]
 	} else if hasHeader && in.Match != "*" {
 		return doc, c.invalid("header.If-Match", "must be an ETag of the case, such as \"3-9f2c1a7be0d34455\"")
 	}

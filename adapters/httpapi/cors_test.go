@@ -69,7 +69,7 @@ func TestFurtherHostsAndTheServersLanguage(t *testing.T) {
 		{"motcua.internal:8080", "", "en", http.StatusOK}, {"cases.example", "*", "en", http.StatusOK}, {"cases.example", "fr", "en", http.StatusOK},
 		{"cases.example", "fr, vi-VN;q=0.8, en;q=0.5", "vi", http.StatusOK}, {"other.internal", "", "", http.StatusMisdirectedRequest},
 	} {
-		r, out := httptest.NewRequest(http.MethodGet, "http://"+c.host+"/api/v1/seals", nil), httptest.NewRecorder()
+		r, out := httptest.NewRequest(http.MethodGet, "http://"+c.host+"/api/v1/checkpoints", nil), httptest.NewRecorder()
 		r.Header.Set("Accept-Language", c.accepted)
 		if w.ServeHTTP(out, r); out.Code != c.status || out.Header().Get("Content-Language") != c.language {
 			t.Errorf("GET from %s accepting %q = %d, %v; want %d in the language %q", c.host, c.accepted, out.Code, out.Header(), c.status, c.language)

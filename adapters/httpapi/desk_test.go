@@ -33,7 +33,7 @@ var deskRights = map[deskRight][]string{
 	openingThere: {"case-open", "case-form"},
 	unconcerned: {
 		"district-list", "procedure-list", "procedure-show", "procedure-lint", "procedure-publish", "attachment-upload",
-		"seal-list", "district-seal", "coverage", "notifications-show", "notifications-set", "token-new", "password-change",
+		"checkpoint-list", "district-checkpoint", "coverage", "notifications-show", "notifications-set", "token-new", "password-change",
 	},
 	nothing: {
 		"district-show", "district-history", "district-calendar", "district-load", "district-export", "district-cancel", "district-erase",
@@ -137,7 +137,7 @@ var deskProbes = []struct{ method, path, body string }{
 
 // walk sends every request as an officer, and returns the faults that it finds. isDesk says whether the officer should
 // have the rights of the desk that took the case in.
-func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (faults []string) {
+func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (diags []string) {
 	session := p.sessionHeader(t, district, officer)
 	secrets := []string{"Zhidden", p.own.Number, p.own.Case, p.thirds.Number, p.thirds.Case}
 	hidden := []engine.Result{p.own, p.thirds}
@@ -152,7 +152,7 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (fa
 			code, answer = p.try(t, session, method, path, body, ref)
 			for _, secret := range secrets {
 				if strings.Contains(answer, secret) {
-					faults = append(faults, fmt.Sprintf("%s %s %s with %s shows %s: %.300s", method, path, body, ref, secret, answer))
+					diags = append(diags, fmt.Sprintf("%s %s %s with %s shows %s: %.300s", method, path, body, ref, secret, answer))
 				}
 			}
 			return code, answer
@@ -166,7 +166,7 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (fa
 				_, exists := try(refs[0])
 				_, absent := try(refs[1])
 				if exists = strings.ReplaceAll(exists, refs[1], "REF"); exists != strings.ReplaceAll(absent, refs[0], "REF") {
-					faults = append(faults, fmt.Sprintf("%s %s %s tells %s from a missing case:\n%.300s\n%.300s", method, path, body, refs[0], exists, absent))
+					diags = append(diags, fmt.Sprintf("%s %s %s tells %s from a missing case:\n%.300s\n%.300s", method, path, body, refs[0], exists, absent))
 				}
 			}
 		}
@@ -184,7 +184,7 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (fa
 			}
 			isRefused := code == "denied" || code == "not_found" || right == openingThere && code == "not_yours"
 			if isAllowed := isDesk && right != nothing; isAllowed == isRefused {
-				faults = append(faults, fmt.Sprintf("%s: %q, allowed %v", id, code, isAllowed))
+				diags = append(diags, fmt.Sprintf("%s: %q, allowed %v", id, code, isAllowed))
 			}
 		}
 	}
@@ -193,7 +193,7 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (fa
 			probe(q.method, q.path, q.body)
 		}
 	}
-	return faults
+	return diags
 }
 
 func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
@@ -213,15 +213,15 @@ func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 		district, officer string
 		isDesk            bool
 	}{{"near", "mai", true}, {"near", "nga", true}, {"near", "quy", false}, {"near", "oanh", false}, {"far", "mai", false}} {
-		for _, fault := range p.walk(t, who.district, who.officer, who.isDesk) {
-			t.Errorf("%s of %s: %s", who.officer, who.district, fault)
+		for _, diag := range p.walk(t, who.district, who.officer, who.isDesk) {
+			t.Errorf("%s of %s: %s", who.officer, who.district, diag)
 		}
 	}
 
 	// The walk must notice each kind of leak, which an officer of the district itself plays here.
-	faults := strings.Join(p.walk(t, "xa-c", "mai", true), "\n")
+	diags := strings.Join(p.walk(t, "xa-c", "mai", true), "\n")
 	for _, kind := range []string{"shows Zhidden", "shows " + p.own.Number, "from a missing case", "allowed false"} {
-		if !strings.Contains(faults, kind) {
+		if !strings.Contains(diags, kind) {
 			t.Errorf("the walk does not report %q", kind)
 		}
 	}
@@ -238,7 +238,7 @@ func TestDeskListsAndFindsWhatItTookIn(t *testing.T) {
 		}
 	}
 	body := `{"procedure": "extract", "district": "xa-c", "applicant": "Minh Zhidden", "input": {"requester": "Minh Zhidden", "copies": "2"}}`
-	var opened view.Answer
+	var opened view.CommandResult
 	p.send(t, "", http.MethodPost, "/api/v1/cases", body, session).expect(http.StatusCreated, &opened)
 	if opened.Warning != nil || opened.District != "xa-c" || opened.Entry.Actor != "near:nga" {
 		t.Errorf("the opening for an applicant who has a hidden case answers %+v", opened)

@@ -30,7 +30,7 @@ func (c *call) showDistrictHistory(
 		wire.DistrictParam
 		wire.AsOfParam
 	},
-) (doc adminview.RegisterHistory, err error) {
+) (doc adminview.ConfigLogHistory, err error) {
 	return admin.For(c.within(in.District)).DistrictHistory(c.ctx())
 }
 
@@ -90,7 +90,7 @@ func (c *call) cancelPlan(
 		wire.DistrictParam
 		Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
 	},
-) (doc adminview.RegisterHistory, err error) {
+) (doc adminview.ConfigLogHistory, err error) {
 	if err := admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan); err != nil {
 		return doc, err
 	}
@@ -103,7 +103,7 @@ func (c *call) eraseOfficer(
 		Officer string `path:"officer" maxLength:"128" doc:"The id of an officer"`
 	},
 ) (doc view.Districts, err error) {
-	if err := admin.For(c.within(in.District)).ForgetOfficer(c.ctx(), in.Officer); err != nil {
+	if err := admin.For(c.within(in.District)).EraseOfficer(c.ctx(), in.Officer); err != nil {
 		return doc, err
 	}
 	return c.within(in.District).Districts(c.ctx())

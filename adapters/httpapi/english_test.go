@@ -15,7 +15,7 @@ func TestEnglishAbroadHasNoVietnameseHalf(t *testing.T) {
 	w := newFixture(t)
 	w.load(t, strings.NewReplacer("calendar: vietnam", "calendar: england", `, administrator: ["xa-a:lanh-dao"]`, "").Replace(ward("shire", "Ann")))
 	w.tokens["ann"] = w.newToken(t, "shire", "an", time.Hour).Secret
-	var opened view.Answer
+	var opened view.CommandResult
 	const opening = `{"procedure": "extract", "input": {"requester": "Jo", "copies": "1"}}`
 	w.send(t, "ann", http.MethodPost, "/api/v1/cases", opening).expect(http.StatusCreated, &opened)
 	for _, path := range []string{"/cases/" + opened.ID + "/due", "/procedures/extract"} {

@@ -73,7 +73,7 @@ func TestFeedsResumeWithoutGap(t *testing.T) {
 	w := newFixture(t, stop)
 	server := httptest.NewServer(w)
 	defer server.Close()
-	open := func(who string) (a view.Answer) {
+	open := func(who string) (a view.CommandResult) {
 		w.send(t, who, http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated, &a)
 		return a
 	}

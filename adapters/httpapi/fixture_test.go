@@ -45,7 +45,7 @@ states:
     owner: desk
     duty: Tra sổ, trình ký | Look it up, submit for signature
     within: 2 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit, to: sign}
       refuse: {title: Từ chối | Refuse, needs: [reason], to: refused}
   sign:
@@ -53,7 +53,7 @@ states:
     owner: signer
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: done}
   done: {national_status: 9, title: Đã cấp | Issued, outcome: done}
   refused: {national_status: 3, title: Từ chối | Refused, outcome: refused}
@@ -124,9 +124,9 @@ func (w *fixture) load(t testing.TB, file string) {
 	check(t, err)
 }
 
-func (w *fixture) newToken(t testing.TB, district, officer string, life time.Duration) authview.Token {
+func (w *fixture) newToken(t testing.TB, district, officer string, lifetime time.Duration) authview.Token {
 	t.Helper()
-	token, err := w.people.Operator(i18n.EN).NewToken(t.Context(), district, officer, life)
+	token, err := w.people.Operator(i18n.EN).NewToken(t.Context(), district, officer, lifetime)
 	check(t, err)
 	return token
 }
@@ -145,7 +145,7 @@ func invite(t testing.TB, by *signin.Client, officer string) string {
 const twoCopies = `{"procedure": "extract", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
 
 // open opens a case of extract for Đỗ Minh, as An of xa-a.
-func (w *fixture) open(t testing.TB) (opened view.Answer) {
+func (w *fixture) open(t testing.TB) (opened view.CommandResult) {
 	t.Helper()
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
 		`{"procedure": "extract", "applicant": "Đỗ Minh", "input": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &opened)

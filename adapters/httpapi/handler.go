@@ -36,7 +36,7 @@ type call struct {
 
 	// Handlers set these for the response headers.
 	location string // for Location, relative to apiPrefix
-	base     string // for ETag
+	etag     string // for ETag
 }
 
 func (c *call) ctx() context.Context { return c.r.Context() }
@@ -163,8 +163,8 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 			}
 			// base is set by answer, after a command, and by showCase for a case as it is now. The client can return it
 			// in If-Match, so that its next command fails if the case has changed meanwhile.
-			if c.base != "" {
-				out.ETag = strconv.Quote(c.base)
+			if c.etag != "" {
+				out.ETag = strconv.Quote(c.etag)
 			}
 			return out, nil
 		})

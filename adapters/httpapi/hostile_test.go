@@ -63,7 +63,7 @@ var corruptions = []func(*rand.Rand, *request){
 	},
 	func(r *rand.Rand, q *request) { // invalid parameter values
 		name := pick(r, []string{
-			"at", "limit", "open", "version", "entry", "month", "period", "settled", "from", "district", "clock",
+			"at", "limit", "open", "version", "entry", "month", "period", "resolved", "from", "district", "timer",
 			"after", "on",
 		})
 		q.path += "&" + name + "=" + url.QueryEscape(pick(r, junk))
@@ -144,7 +144,7 @@ func (broken) Read([]byte) (int, error) { return 0, errors.New(mark) }
 // Every bad request gets a clear problem that echoes none of it, and writes no entry.
 func TestNothingBadGetsThrough(t *testing.T) {
 	w := newFixture(t)
-	var c view.Answer
+	var c view.CommandResult
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies, "Idempotency-Key: used").
 		expect(http.StatusCreated, &c)
 	at := "/api/v1/cases/" + c.Number

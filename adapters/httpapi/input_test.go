@@ -13,7 +13,7 @@ import (
 
 func TestANumberAndItsTextAreTheSameCommand(t *testing.T) {
 	w := newFixture(t)
-	open := func(copies string) (opened view.Answer) {
+	open := func(copies string) (opened view.CommandResult) {
 		body := `{"procedure": "extract", "key": "k", "input": {"requester": ["Đỗ Minh"], "reason": "", "copies": ` + copies + `}}`
 		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", body).expect(http.StatusCreated, &opened)
 		return opened
@@ -44,10 +44,10 @@ func TestOneProblemListsEveryBadInputWithoutItsValue(t *testing.T) {
 	got := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", body).expect(http.StatusUnprocessableEntity, &problem)
 
 	codes := map[string]string{}
-	for _, fault := range problem.Faults {
-		codes[fault.Field] = fault.Code
-		if fault.Detail == "" {
-			t.Errorf("%s has no detail", fault.Field)
+	for _, diag := range problem.FieldErrors {
+		codes[diag.Field] = diag.Code
+		if diag.Detail == "" {
+			t.Errorf("%s has no detail", diag.Field)
 		}
 	}
 	want := map[string]string{"requester": "missing", "copies": "invalid", "colour": "not_accepted", "…": "not_accepted"}

@@ -24,7 +24,7 @@ roles: {desk: Desk, survey: Survey office}
 data: {owner: {type: string, personal: true, title: Owner}}
 open: {title: Receive, by: desk, needs: [owner], to: measure}
 states:
-  measure: {at: survey, owner: desk, duty: Measure, within: 2 working days, moves: {measured: {title: Measured, to: done}}}
+  measure: {at: survey, owner: desk, duty: Measure, within: 2 working days, transitions: {measured: {title: Measured, to: done}}}
   done: {title: Done, outcome: done}
 `
 

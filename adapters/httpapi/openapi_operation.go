@@ -62,7 +62,7 @@ var operationDescriptions = map[string]string{
 	"mine": "Takes the same filters and paging parameters as the list of cases. `why` explains why each case is in the officer's work list.",
 	"find": "Takes the same filters and paging parameters as the list of cases. Applicants' names are included if the caller may read them.",
 	"overview": "Reads precomputed summaries, so it is fast even for many districts. To get the cases behind a figure, list cases " +
-		"with the filters `pending`, `result_overdue`, `missed_in`, `excess_in`, `on_time_in` or `circulating`. " +
+		"with the filters `pending`, `result_overdue`, `missed_in`, `overrun_in`, `on_time_in` or `circulating`. " +
 		"The page `/city/excel` has the same figures as a workbook.",
 	"report-procedure": "Has the figures of the process map. The queues are those of now, whatever the period. " +
 		"If the period includes today, the times and moves also cover every open case, as if its step ended now.",
@@ -98,9 +98,9 @@ var operationDescriptions = map[string]string{
 	"audit-latest": "The status is 404 if no audit has been requested since the district was last restored or merged. " +
 		"Auditors share one latest audit. All other callers share another, which does not count confidential cases. " +
 		"The state is `done` even if there is a discrepancy: check `audit.ok`. The server does not have the witnesses' seals, so this audit cannot rule out a rewritten history.",
-	"seal-list": "Requires no sign-in. A witness requests the seal of each listed district. A district that was merged into another still has its own seal.",
-	"district-seal": "Requires no sign-in, so the operator cannot lock a witness out by disabling its login. A seal (a signed checkpoint) reveals only how many " +
-		"entries and register records there are. Store `seal` together with the time at which you received it.",
+	"checkpoint-list": "Requires no sign-in. A witness requests the seal of each listed district. A district that was merged into another still has its own seal.",
+	"district-checkpoint": "Requires no sign-in, so the operator cannot lock a witness out by disabling its login. A seal (a signed checkpoint) reveals only how many " +
+		"entries and register records there are. Store `checkpoint` together with the time at which you received it.",
 	"case-audit": "Replays one case as a district audit does, and also returns the hash of each entry.",
 	"coverage":   "Compares each district's register with the standard of its province. It has no figures of cases.",
 }

@@ -22,9 +22,9 @@ func TestDescriptionsFollowTheSource(t *testing.T) {
 	testenv.NeedFull(t)
 
 	source := readSource(t)
-	all, faults := source.generate(t, source.closedSets())
-	for _, fault := range faults {
-		t.Error(fault)
+	all, diags := source.generate(t, source.closedSets())
+	for _, diag := range diags {
+		t.Error(diag)
 	}
 	var text bytes.Buffer
 	out := json.NewEncoder(&text)
@@ -78,19 +78,19 @@ func TestGeneratorNoticesPlantedChanges(t *testing.T) {
 		t.Errorf("a field without a comment is described as %q", p.Description)
 	}
 	for forgotten, field := range map[string]string{
-		"casefile.Channel":         "view.Entry.Channel",       // has a named type
+		"journal.Channel":          "view.Entry.Channel",       // has a named type
 		"view.TimerChange.Kind":    "view.TimerChange.Kind",    // is converted in a literal with keys
 		"view.ProcedureField.Type": "view.ProcedureField.Type", // in a literal without keys
 		"view.Case.WaitsFor":       "view.Case.WaitsFor",       // in an assignment
-		"view.Move.Issues":         "view.Move.Issues",         // as a list
+		"view.Transition.Issues":   "view.Transition.Issues",   // as a list
 		"calendar.Step.Kind":       "calendar.Step.Kind",       // gets untyped constants
 	} {
 		sets := source.closedSets()
 		for i := range sets {
 			sets[i].uses = slices.DeleteFunc(sets[i].uses, func(use string) bool { return use == forgotten })
 		}
-		if _, faults := source.generate(t, sets); len(faults) != 1 || !strings.HasPrefix(faults[0], field+" takes its values from") {
-			t.Errorf("without %s, the faults are %q", forgotten, faults)
+		if _, diags := source.generate(t, sets); len(diags) != 1 || !strings.HasPrefix(diags[0], field+" takes its values from") {
+			t.Errorf("without %s, the faults are %q", forgotten, diags)
 		}
 	}
 }
@@ -142,15 +142,15 @@ var (
 )
 
 // undescribed lists what has no description in English.
-func (d apiDescription) undescribed() (faults []string) {
+func (d apiDescription) undescribed() (diags []string) {
 	judge := func(place, text string) {
 		switch plain := quoted.ReplaceAllString(text, ""); {
 		case text == "":
-			faults = append(faults, place+" has no description")
+			diags = append(diags, place+" has no description")
 		case strings.ContainsFunc(plain, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) }):
-			faults = append(faults, place+" is not described in English")
+			diags = append(diags, place+" is not described in English")
 		case goSpeak.MatchString(plain):
-			faults = append(faults, place+" speaks of "+goSpeak.FindString(plain)+", which is not in the API")
+			diags = append(diags, place+" speaks of "+goSpeak.FindString(plain)+", which is not in the API")
 		}
 	}
 	for _, o := range d.operations() {
@@ -168,22 +168,22 @@ func (d apiDescription) undescribed() (faults []string) {
 			judge(name+"."+key, p.Description)
 		}
 	}
-	slices.Sort(faults)
-	return faults
+	slices.Sort(diags)
+	return diags
 }
 
 func TestEverythingIsDescribedInEnglish(t *testing.T) {
 	d := readDescription(t)
-	if faults := d.undescribed(); len(faults) > 0 {
+	if diags := d.undescribed(); len(diags) > 0 {
 		t.Fatalf("give a field a comment and run go test -tags full ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s",
-			strings.Join(faults, "\n"))
+			strings.Join(diags, "\n"))
 	}
-	d.Components.Schemas["Holder"].Properties["back"].Description = ""
-	d.Components.Schemas["Holder"].Properties["unit"].Description = "See UnitTitle."
+	d.Components.Schemas["Assignee"].Properties["back"].Description = ""
+	d.Components.Schemas["Assignee"].Properties["unit"].Description = "See UnitTitle."
 	d.Paths["/coverage"]["get"].Parameters[0].Description = ""
 	d.Paths["/mine"]["get"].Description = "Việc của một người"
 	want := []string{
-		"Holder.back has no description", "Holder.unit speaks of UnitTitle, which is not in the API",
+		"Assignee.back has no description", "Assignee.unit speaks of UnitTitle, which is not in the API",
 		"coverage?at has no description", "mine is not described in English",
 	}
 	if got := d.undescribed(); !slices.Equal(got, want) {

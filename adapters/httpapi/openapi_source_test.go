@@ -31,7 +31,7 @@ import (
 type closedSet struct {
 	name, description string
 	members           []member
-	// uses lists where its values appear: every field of a named type ("casefile.Kind"), one
+	// uses lists where its values appear: every field of a named type ("journal.Kind"), one
 	// field ("view.Case.Outcome"), or a query parameter ("?outcome").
 	uses []string
 }
@@ -55,31 +55,31 @@ func (s *sourceCode) closedSets() []closedSet {
 	for n := procedure.NationalStatus(1); !n.Text().IsZero(); n++ {
 		statuses = append(statuses, member{value: int(n), meaning: n.Text().EN})
 	}
-	faultCodes := s.faultCodes()
+	diagnosticCodes := s.diagnosticCodes()
 	return []closedSet{
 		ofType("ApplicantStatus", "How a case stands for its applicant.", "applicant.Status"),
 		ofType("AuditCheck", "One of the checks of an audit, and what it verifies.", "auditview.Check"),
 		ofType("AuditState", "How far the audit of a district has come.", "audit.AuditState"),
-		ofType("EpochCause", "Why an epoch began.", "register.Cause", "view.Epoch.Cause", "view.NewEpoch.Cause"),
-		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "casefile.Channel"),
+		ofType("EpochCause", "Why an epoch began.", "configlog.Cause", "view.Epoch.Cause", "view.NewEpoch.Cause"),
+		ofType("Channel", "How a command arrived, and how its sender was authenticated.", "journal.Channel"),
 		ofType("Language", "The language of a text.", "i18n.Lang"),
 		ofType("NotificationTopic", "The topic of a notification. An officer chooses among the first five.", "view.Topic"),
-		ofType("DeadlineClass", "What an expiry or a warning means.", "casefile.DeadlineClass", "view.DeadlineEvent.Class"),
-		ofType("EntryKind", "What an entry of a journal records.", "casefile.Kind"),
+		ofType("DeadlineClass", "What an expiry or a warning means.", "journal.DeadlineClass", "view.DeadlineEvent.Class"),
+		ofType("EntryKind", "What an entry of a journal records.", "journal.Kind"),
 		ofType("FieldType", "The type of a value. Money is a whole amount; in Viet Nam, of VND.", "procedure.Type", "view.ProcedureField.Type"),
 		ofType("IssuedDocument",
 			"The name of one of the procedure's documents that a move issues, or one of these kinds.",
-			"procedure.IssuedDocument", "view.Move.Issues", "view.Branch.Issues"),
+			"procedure.IssuedDocument", "view.Transition.Issues", "view.Branch.Issues"),
 		ofType("Measured", "How far journals can show a kind of conduct.", "indicator.Measured"),
-		ofType("NotTakenReason", "Why an automatic move was not taken.", "casefile.NotTakenReason", "view.DeadlineEvent.Reason"),
+		ofType("NotTakenReason", "Why an automatic move was not taken.", "journal.NotTakenReason", "view.DeadlineEvent.Reason"),
 		ofType("Outcome", "How a case ended.", "procedure.Outcome", "?outcome", "view.Case.Outcome",
 			"view.Child.Outcome", "view.ChildUpdate.Outcome", "view.EarlierCase.Outcome", "view.Entry.Outcome", "view.State.Outcome"),
 		ofType("Family", "A group of related indicators.", "finding.Family"),
-		ofType("PartyKind", "Whom working time is charged to.", "account.Kind", "view.Party.Kind"),
-		ofType("SpanReason", "Why the time of a span went by. The first that applies decides.", "account.Reason", "view.Span.Reason"),
+		ofType("PartyKind", "Whom working time is charged to.", "attribution.Kind", "view.Party.Kind"),
+		ofType("SpanReason", "Why the time of a span went by. The first that applies decides.", "attribution.Reason", "view.Span.Reason"),
 		ofType("Part", "How a party is involved in a finding.", "finding.Part"),
-		ofType("PromiseStatus", "What has become of a first promise.", "casefile.FirstPromiseStatus", "?promise"),
-		ofType("Voucher", "On whose word a deduction rests.", "casefile.Voucher"),
+		ofType("OriginalDueStatus", "What has become of a first promise.", "casefile.OriginalDueStatus", "?original_due"),
+		ofType("Attester", "On whose word a deduction rests.", "journal.Attester"),
 		ofType("RefusalCode", "Why a command is not possible.", "casefile.Code"),
 		ofType("ExceptionKind", "How a district differs from the standard.", "admin.ExceptionKind"),
 		ofType("EffectStatus", "Whether a change is in force in a district.", "admin.EffectStatus"),
@@ -88,22 +88,22 @@ func (s *sourceCode) closedSets() []closedSet {
 		ofType("TimerChangeKind", "What an entry did to a time limit.", "sla.Kind", "view.TimerChange.Kind"),
 		ofType("ValueUnit", "The unit of a figure in a reading.", "finding.ValueUnit"),
 		ofType("WaitsFor", "What a case waits for.", "procedure.WaitsFor", "view.Case.WaitsFor", "view.State.WaitsFor", "?waits_for"),
-		ofType("Why", "Why a case is among an officer's work.", "view.Why"),
+		ofType("WorkReason", "Why a case is among an officer's work.", "view.WorkReason"),
 		{"ApplicantOutcome", "How a case ended, or the empty text while it is open.",
 			slices.Concat([]member{{value: ""}}, s.constants["procedure.Outcome"]), []string{"applicant.Case.Outcome"}},
 		{"ApplicantPaperKind", "The kind of a slip, or else a file.",
 			slices.Concat(s.constants["view.SlipKind"], s.untyped("applicant.FileKind")), []string{"applicant.Paper.Kind"}},
-		{"FaultCode", "A rule that a procedure file or a district file can break.", faultCodes, []string{"admin.Fault.Code"}},
+		{"DiagnosticCode", "A rule that a procedure file or a district file can break.", diagnosticCodes, []string{"admin.Diagnostic.Code"}},
 		{"FormPropertyType", "The JSON type of a field of a form.", s.untyped("view.Type*"), []string{"view.FormProperty.Type"}},
-		{"InputFaultCode", "What is wrong with a part of a request or, in a file, which rule is broken.",
-			slices.Concat(membersOf(httpapi.ValidationCodes()), faultCodes), []string{"wire.InvalidInput.Code"}},
+		{"FieldErrorCode", "What is wrong with a part of a request or, in a file, which rule is broken.",
+			slices.Concat(membersOf(httpapi.ValidationCodes()), diagnosticCodes), []string{"wire.InvalidInput.Code"}},
 		{"NationalStatus", "The status of a case on the national public service portal.", statuses, []string{"view.State.NationalStatus"}},
 		{"OnPause", "What a count does after a pause.", s.untyped("calendar.onPause*"), []string{"calendar.Proof.OnPause"}},
 		{"Order", "The order of a list of cases.", membersOf(view.Orders), []string{"?order"}},
 		{"ProblemCode", "The kind of a problem, with its HTTP status.", problems, []string{"wire.Problem.Code"}},
 		{"ReadingKind", "A calculation that an indicator can ask for.", membersOf(finding.ReadingNames()), []string{"report.Reading.Reading"}},
-		{"RegisterKind", "What a record of a district's register is about.",
-			slices.Concat(s.constants["organisation.Kind"], s.untyped("register.*Kind")), []string{"adminview.RegisterChange.Kind"}},
+		{"ConfigLogKind", "What a record of a district's register is about.",
+			slices.Concat(s.constants["organisation.Kind"], s.untyped("configlog.*Kind")), []string{"adminview.ConfigLogChange.Kind"}},
 		{"StepKind", "How a count treated a span of dates.", s.untyped("calendar.Step*"), []string{"calendar.Step.Kind"}},
 	}
 }
@@ -226,8 +226,8 @@ func (s *sourceCode) inspect(visit func(*packages.Package, ast.Node)) {
 	}
 }
 
-// faultCodes returns the codes that package procedure has messages for.
-func (s *sourceCode) faultCodes() []member {
+// diagnosticCodes returns the codes that package procedure has messages for.
+func (s *sourceCode) diagnosticCodes() []member {
 	var codes []string
 	s.inspect(func(p *packages.Package, node ast.Node) {
 		if spec, ok := node.(*ast.ValueSpec); ok && p.Name == "procedure" && spec.Names[0].Name == "messages" {
@@ -297,7 +297,7 @@ func (s *sourceCode) origin(info *types.Info, e ast.Expr) string {
 }
 
 // generate returns the content of descriptions.json, and what is missing from it.
-func (s *sourceCode) generate(t *testing.T, sets []closedSet) (all map[string]httpapi.Description, faults []string) {
+func (s *sourceCode) generate(t *testing.T, sets []closedSet) (all map[string]httpapi.Description, diags []string) {
 	t.Helper()
 	schemas, err := httpapi.SchemaTypes()
 	check(t, err)
@@ -305,7 +305,7 @@ func (s *sourceCode) generate(t *testing.T, sets []closedSet) (all map[string]ht
 	enumOf, unused := map[string]string{}, map[string]bool{}
 	for _, set := range sets {
 		if len(set.members) == 0 || schemas[set.name] != nil {
-			faults = append(faults, "the closed set "+set.name+" is empty, or its name is taken")
+			diags = append(diags, "the closed set "+set.name+" is empty, or its name is taken")
 		}
 		for _, use := range set.uses {
 			enumOf[use], unused[use] = set.name, strings.Count(use, ".") == 2
@@ -330,7 +330,7 @@ func (s *sourceCode) generate(t *testing.T, sets []closedSet) (all map[string]ht
 				origin = fieldType
 			}
 			if origin != "" && p.Enum == "" {
-				faults = append(faults, field+" takes its values from "+origin+", but has no enum; add it to closedSets")
+				diags = append(diags, field+" takes its values from "+origin+", but has no enum; add it to closedSets")
 			}
 			if unused[field], used[p.Enum] = false, true; p != (httpapi.PropertyDescription{}) {
 				d.Properties[key] = p
@@ -345,11 +345,11 @@ func (s *sourceCode) generate(t *testing.T, sets []closedSet) (all map[string]ht
 	}
 	for field, isUnused := range unused {
 		if isUnused {
-			faults = append(faults, "closedSets names "+field+", which is in no schema")
+			diags = append(diags, "closedSets names "+field+", which is in no schema")
 		}
 	}
-	slices.Sort(faults)
-	return all, slices.Compact(faults)
+	slices.Sort(diags)
+	return all, slices.Compact(diags)
 }
 
 // elementOf returns what a type points to or lists, or else the type itself.

@@ -301,11 +301,11 @@ var operations = []operation{
 		i18n.T("Audit a case"),
 	},
 	{
-		"seal-list", http.MethodGet, "/seals", anybody, handle((*call).listSealedLogs),
+		"checkpoint-list", http.MethodGet, "/checkpoints", anybody, handle((*call).listCheckpointedLogs),
 		i18n.T("List the districts that have a seal"),
 	},
 	{
-		"district-seal", http.MethodGet, "/districts/{district}/seal", anybody, handle((*call).showSeal),
+		"district-checkpoint", http.MethodGet, "/districts/{district}/checkpoint", anybody, handle((*call).showCheckpoint),
 		i18n.T("Seal a district's log as it is now, for a witness to keep"),
 	},
 	{

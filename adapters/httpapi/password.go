@@ -67,11 +67,11 @@ func (s *server) passwordPage(r *http.Request, who view.Identity) (page signInPa
 }
 
 // The seed of the second factor that an invitation offers is kept in a cookie, so that a reload
-// or a wrong code shows the same QR code on any node. It lasts seedLife seconds after the page was
+// or a wrong code shows the same QR code on any node. It lasts seedLifetime seconds after the page was
 // last shown, because the next person at that browser would be offered the same factor.
 const (
 	seedCookieSuffix = "-factor"
-	seedLife         = 15 * 60
+	seedLifetime     = 15 * 60
 )
 
 // factorSeed returns the seed that the browser holds, or "".
@@ -129,7 +129,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	page.Name, page.District = displayNames(rosters, invitation.Identity, web.PageLanguage(r))
 
 	seed := web.NewCookie(r, web.CookieName(r, seedCookieSuffix), invitation.Seed)
-	seed.MaxAge = seedLife
+	seed.MaxAge = seedLifetime
 	http.SetCookie(w, seed)
 	s.renderSignIn(w, r, http.StatusOK, page, formErr)
 }

@@ -87,9 +87,9 @@ func (c *call) toProblem(err error) *wire.Problem {
 
 	// The remaining errors are client errors (4xx), and their messages may quote the input.
 	if fileErr, ok := errors.AsType[*source.Error](err); ok {
-		problem.Faults = c.fileFaults(fileErr)
-		problem.Place = problem.Faults[0].Place
-		problem.Detail = problem.Faults[0].Detail
+		problem.FieldErrors = c.fileDiagnostics(fileErr)
+		problem.Place = problem.FieldErrors[0].Place
+		problem.Detail = problem.FieldErrors[0].Detail
 		return problem
 	}
 	// An error without a translation keeps the title of its code, which is in the caller's language.
@@ -101,17 +101,17 @@ func (c *call) toProblem(err error) *wire.Problem {
 	return problem
 }
 
-// fileFaults returns the redacted faults of a YAML file in the body, each with its line and column as its place.
-func (c *call) fileFaults(fileErr *source.Error) (faults []wire.InvalidInput) {
-	for _, fault := range fileErr.Faults {
-		message, _ := c.redact(fault.Text().In(c.lang), nil)
-		faults = append(faults, wire.InvalidInput{
-			Place:  fmt.Sprintf("body:%d:%d", fault.Line, fault.Col),
-			Code:   fault.Code,
+// fileDiagnostics returns the redacted faults of a YAML file in the body, each with its line and column as its place.
+func (c *call) fileDiagnostics(fileErr *source.Error) (diags []wire.InvalidInput) {
+	for _, diag := range fileErr.Diagnostics {
+		message, _ := c.redact(diag.Text().In(c.lang), nil)
+		diags = append(diags, wire.InvalidInput{
+			Place:  fmt.Sprintf("body:%d:%d", diag.Line, diag.Col),
+			Code:   diag.Code,
 			Detail: message,
 		})
 	}
-	return faults
+	return diags
 }
 
 // refusalProblem converts a procedure's refusal of a command.
@@ -124,14 +124,14 @@ func (c *call) refusalProblem(refused *errs.RefusedError) *wire.Problem {
 	p.Args = r.Args
 	p.Allowed = r.Allowed
 	p.Since = r.Since
-	for _, field := range refused.Fields[:min(maxFaults, len(refused.Fields))] {
-		p.Faults = append(p.Faults, c.redactFieldError(field, r.Machine))
+	for _, field := range refused.Fields[:min(maxDiagnostics, len(refused.Fields))] {
+		p.FieldErrors = append(p.FieldErrors, c.redactFieldError(field, r.Machine))
 	}
 	return p
 }
 
-// maxFaults limits the errors of the input in one problem.
-const maxFaults = 100
+// maxDiagnostics limits the errors of the input in one problem.
+const maxDiagnostics = 100
 
 // transform is huma's response hook. It turns a document into text if the caller prefers text/plain and the document
 // has such a form, and huma's validation errors into a Problem.
@@ -178,14 +178,14 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 	}
 	problem := newProblem(code, c.lang)
 
-	for _, detail := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {
-		fault := c.translateValidation(detail)
+	for _, detail := range invalid.Errors[:min(maxDiagnostics, len(invalid.Errors))] {
+		diag := c.translateValidation(detail)
 		// The first fault with a place also serves as the problem's own place and detail.
 		if problem.Place == "" {
-			problem.Place = fault.Place
-			problem.Detail = fault.Detail
+			problem.Place = diag.Place
+			problem.Detail = diag.Detail
 		}
-		problem.Faults = append(problem.Faults, fault)
+		problem.FieldErrors = append(problem.FieldErrors, diag)
 	}
 	return problem
 }

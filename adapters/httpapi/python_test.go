@@ -18,7 +18,7 @@ func TestPageInPython(t *testing.T) {
 	w := newFixture(t)
 	server := httptest.NewServer(w)
 	defer server.Close()
-	var c view.Answer
+	var c view.CommandResult
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies).expect(http.StatusCreated, &c)
 	run := func(token string) string {
 		page := exec.CommandContext(t.Context(), python, "testdata/mine.py")

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
@@ -123,12 +124,12 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 		return false
 	}
 
-	isBuiltIn := !casefile.BuiltinTitle(name).IsZero() || slices.Contains(builtInKeys, name) || name == procedure.OpenEvent
+	isBuiltIn := !journal.BuiltinTitle(name).IsZero() || slices.Contains(builtInKeys, name) || name == procedure.OpenEvent
 	isInWorkflow := machine.State(name) != nil || machine.Event(name) != nil ||
 		machine.Timer(name) != nil || machine.Role(name) != nil
 	isInForm := machine.Document(name) != nil || machine.Field(name) != nil
 	timer, isAmount := strings.CutPrefix(name, casefile.ExtendPrefix)
-	isAmountKey := isAmount && (timer == sla.Step || machine.Timer(timer) != nil)
+	isAmountKey := isAmount && (timer == sla.StepTimer || machine.Timer(timer) != nil)
 	return isBuiltIn || isInWorkflow || isInForm || isAmountKey
 }
 
@@ -238,13 +239,13 @@ func (c *call) takesInput() bool {
 var keyPattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
 // redactFieldError converts an error in one input of a command, and removes the caller's values from it.
-func (c *call) redactFieldError(fault errs.FieldError, machine *procedure.Machine) wire.InvalidInput {
-	detail, _ := c.redact(fault.Detail, machine)
-	invalid := wire.InvalidInput{Field: "…", Place: inputPlace, Code: string(fault.Code), Detail: detail}
+func (c *call) redactFieldError(diag errs.FieldError, machine *procedure.Machine) wire.InvalidInput {
+	detail, _ := c.redact(diag.Detail, machine)
+	invalid := wire.InvalidInput{Field: "…", Place: inputPlace, Code: string(diag.Code), Detail: detail}
 
-	if fault.Code == casefile.Missing || isDeclared(machine, fault.Field) || keyPattern.MatchString(fault.Field) {
-		invalid.Field = fault.Field
-		invalid.Place += "." + fault.Field
+	if diag.Code == casefile.Missing || isDeclared(machine, diag.Field) || keyPattern.MatchString(diag.Field) {
+		invalid.Field = diag.Field
+		invalid.Place += "." + diag.Field
 	}
 	return invalid
 }

@@ -73,16 +73,16 @@ func (c *call) auditCase(in *struct{ wire.CaseParam }) (doc audit.CaseAudit, err
 	return audit.For(c.client).Audit(c.ctx(), in.Case, audit.ClientOptions{})
 }
 
-func (c *call) listSealedLogs(*struct{}) (audit.SealedLogs, error) {
-	return c.sealer.Logs(c.ctx())
+func (c *call) listCheckpointedLogs(*struct{}) (audit.CheckpointedLogs, error) {
+	return c.checkpointer.Logs(c.ctx())
 }
 
-func (c *call) showSeal(
+func (c *call) showCheckpoint(
 	in *struct {
 		wire.DistrictParam
-		Since         int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
-		RegisterSince int64 `query:"register_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
+		Since          int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
+		ConfigLogSince int64 `query:"config_log_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
 	},
-) (audit.Seal, error) {
-	return c.sealer.Seal(c.ctx(), in.District, audit.SealSizes{Entries: in.Since, Records: in.RegisterSince})
+) (audit.Checkpoint, error) {
+	return c.checkpointer.Checkpoint(c.ctx(), in.District, audit.CheckpointSizes{Entries: in.Since, Records: in.ConfigLogSince})
 }

@@ -73,10 +73,10 @@ type Config struct {
 
 type server struct {
 	Config
-	engine *engine.Engine
-	sealer *audit.Sealer
-	mux    *http.ServeMux
-	api    huma.API
+	engine       *engine.Engine
+	checkpointer *audit.Checkpointer
+	mux          *http.ServeMux
+	api          huma.API
 	// openID and applicantOpenID are nil without Config.OpenID and Config.ApplicantOpenID.
 	openID, applicantOpenID *openIDClient
 	// publicQuota counts the requests of applicants by their address, and portalQuota those of services by name.
@@ -98,12 +98,12 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	config.Language = cmp.Or(config.Language, eng.Language())
 
 	srv := &server{
-		Config:  config,
-		engine:  eng,
-		sealer:  audit.NewSealer(eng),
-		mux:     http.NewServeMux(),
-		origins: http.NewCrossOriginProtection(),
-		tails:   tails{all: map[tailKey]*tail{}},
+		Config:       config,
+		engine:       eng,
+		checkpointer: audit.NewCheckpointer(eng),
+		mux:          http.NewServeMux(),
+		origins:      http.NewCrossOriginProtection(),
+		tails:        tails{all: map[tailKey]*tail{}},
 
 		publicQuota: newQuota(maxPublicRequests, maxRequestsPerAddress, maxRequestsWhenCrowded),
 		portalQuota: newQuota(maxPortalRequests, maxRequestsPerPortal, maxRequestsPerPortal),

@@ -14,11 +14,11 @@ import (
 // change is detected.
 func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 	w := newFixture(t)
-	var opened, again, moved view.Answer
+	var opened, again, moved view.CommandResult
 	var late wire.Problem
 	const opening = `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "input": {"requester": "Đỗ Minh", "copies": "2"}}`
 	a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &opened)
-	if a.Header().Get("Location") != "/api/v1/cases/"+opened.ID || a.Header().Get("ETag") != `"`+opened.Base+`"` {
+	if a.Header().Get("Location") != "/api/v1/cases/"+opened.ID || a.Header().Get("ETag") != `"`+opened.ETag+`"` {
 		t.Errorf("header %v", a.Header())
 	}
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &again)

@@ -35,10 +35,10 @@ var online = strings.NewReplacer("procedure: extract", "procedure: online", "by:
 states:
   search:
     {national_status: 4, owner: desk, duty: Tra cứu | Search, task: search, within: 1 hour,
-     moves: {finished: {title: Xong | Finished, by: program, to: charge}, late: {title: Hết giờ | Timed out, after: expiry, to: charge}}}
+     transitions: {finished: {title: Xong | Finished, by: program, to: charge}, late: {title: Hết giờ | Timed out, after: expiry, to: charge}}}
   charge:
     {national_status: 4, owner: desk, duty: Thu phí | Charge, task: charge, within: 1 hour,
-     moves: {finished: {by: program, to: examine}, late: {after: expiry, to: examine}}}
+     transitions: {finished: {by: program, to: examine}, late: {after: expiry, to: examine}}}
 `).Replace(extract)
 
 // loadOnline loads a version of the ward of posts that also runs online.
@@ -164,7 +164,7 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 
 	read := get("search", "/prompt").expect(http.StatusOK)
 	once := []string{"If-Match: " + read.Header().Get("ETag"), "Idempotency-Key: " + list.Cases[0].TaskID}
-	var first, again view.Answer
+	var first, again view.CommandResult
 	finish("search", "prompt").expect(http.StatusPreconditionRequired)
 	finish("search", "prompt", "If-Match: *").expect(http.StatusPreconditionRequired)
 	finish("search", "prompt", "If-Match: ").expect(http.StatusUnprocessableEntity)
@@ -174,7 +174,7 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 	if e := first.Entry; e.Actor != engine.ActorProgram || e.Service != "search" || first.Task != "charge" || !again.Replayed {
 		t.Errorf("first %+v, again %+v", first, again)
 	}
-	next := `If-Match: "` + first.Base + `"`
+	next := `If-Match: "` + first.ETag + `"`
 	finish("search", "prompt", next).expect(http.StatusForbidden) // the next task has a move of the same name
 	if after := get("search", "/prompt").expect(http.StatusOK); !strings.Contains(read.Body.String(), "Minh") || strings.Contains(after.Body.String(), "Minh") {
 		t.Errorf("personal values, during the task: %s\nand after it: %s", read.Body, after.Body)
@@ -216,7 +216,7 @@ func TestAnAdministratorIssuesAService(t *testing.T) {
 		t.Errorf("the operator shares the administrator's name: %v", err)
 	}
 
-	var moved view.Answer
+	var moved view.CommandResult
 	commands := "/api/v1/cases/" + w.open(t).Number + "/commands"
 	w.send(t, "portal", http.MethodPost, commands, `{"event": "submit"}`, "Acting-For: b%69nh").
 		expect(http.StatusOK, &moved)

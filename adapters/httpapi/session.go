@@ -85,17 +85,17 @@ func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret s
 	http.SetCookie(w, web.NewCookie(r, web.CookieName(r, officerCookie), secret))
 	if device != "" {
 		cookie := web.NewCookie(r, web.CookieName(r, deviceCookieSuffix), device)
-		cookie.MaxAge = deviceLife
+		cookie.MaxAge = deviceLifetime
 		http.SetCookie(w, cookie)
 	}
 	return nil
 }
 
 // A cookie tells in which browsers an officer has signed in, so that a stranger's guesses cannot
-// lock them out. It lasts deviceLife seconds after the last sign-in.
+// lock them out. It lasts deviceLifetime seconds after the last sign-in.
 const (
 	deviceCookieSuffix = "-device"
-	deviceLife         = 366 * 24 * 60 * 60
+	deviceLifetime     = 366 * 24 * 60 * 60
 )
 
 // device returns the browser's value of signin.Credentials.Device.

@@ -46,8 +46,8 @@ func (s *Store) decide(change *store.Change) store.Outcome {
 		err := fmt.Errorf("district %q, fence %d: %w", name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: err}
 	}
-	if !d.isCurrent(change) || !d.knewRegister(change) {
-		return store.Outcome{Kind: store.Conflict, Seq: d.seq(change.Row.Case), Register: int64(len(d.register))}
+	if !d.isCurrent(change) || !d.knewConfigLog(change) {
+		return store.Outcome{Kind: store.Conflict, Seq: d.seq(change.Row.Case), ConfigLog: int64(len(d.configLog))}
 	}
 
 	return s.apply(d, change)
@@ -90,18 +90,18 @@ func (d *district) isCurrent(change *store.Change) bool {
 	return row.Seq == change.Expect && row.At.Equal(change.Since)
 }
 
-// knewRegister reports whether the decision saw the district's epoch, and every register record made
+// knewConfigLog reports whether the decision saw the district's epoch, and every register record made
 // before its last entry.
-func (d *district) knewRegister(change *store.Change) bool {
+func (d *district) knewConfigLog(change *store.Change) bool {
 	if !change.Epoch.Equal(d.epoch) {
 		return false
 	}
-	if size := int64(len(d.register)); change.Register >= size {
-		return change.Register == size
+	if size := int64(len(d.configLog)); change.ConfigLog >= size {
+		return change.ConfigLog == size
 	}
 
 	// Records are in order of time, so only the first one that the decision missed needs a look.
-	firstMissed := &d.register[change.Register]
+	firstMissed := &d.configLog[change.ConfigLog]
 	return !firstMissed.At.Before(change.Row.At)
 }
 

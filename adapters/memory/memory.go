@@ -53,7 +53,7 @@ type district struct {
 	cases     map[uuid.UUID]*storedCase
 	log       []*store.Record // position n is at index n-1
 	commands  map[uuid.UUID]*store.Record
-	register  []store.RegisterRecord
+	configLog []store.ConfigLogRecord
 	last      time.Time // latest instant of any entry or record
 	cursors   map[string]int64
 	summaries map[uuid.UUID]store.Summary
@@ -204,7 +204,7 @@ func (d *district) head(name string) store.District {
 	head := store.District{
 		Name:       name,
 		Log:        int64(len(d.log)),
-		Register:   int64(len(d.register)),
+		ConfigLog:  int64(len(d.configLog)),
 		Last:       d.last,
 		Delivered:  d.cursors[store.DeliveryCursor],
 		Summarised: d.cursors[store.SummaryCursor],
@@ -212,7 +212,7 @@ func (d *district) head(name string) store.District {
 		Renewed:    d.cursors[store.RenewalCursor],
 	}
 	for _, stored := range d.cases {
-		head.NextSweep = calendar.Sooner(head.NextSweep, stored.sweepBound())
+		head.NextSweep = calendar.Earliest(head.NextSweep, stored.sweepBound())
 	}
 
 	// The head has the lowest edition and the earliest refresh within it. From these two, HasOutdated tells whether any
@@ -224,7 +224,7 @@ func (d *district) head(name string) store.District {
 			head.Edition = summary.Edition
 			head.NextRenewal = summary.RefreshAt
 		case summary.Edition == head.Edition:
-			head.NextRenewal = calendar.Sooner(head.NextRenewal, summary.RefreshAt)
+			head.NextRenewal = calendar.Earliest(head.NextRenewal, summary.RefreshAt)
 		}
 		isFirst = false
 	}

@@ -39,7 +39,7 @@ func (m *mutant) Commit(ctx context.Context, changes []store.Change) ([]store.Ou
 }
 
 // steps selects the checks of a commit. A mutant omits some, or runs them under another lock.
-type steps struct{ replay, fence, compare, register bool }
+type steps struct{ replay, fence, compare, configLog bool }
 
 var all = steps{true, true, true, true}
 
@@ -62,8 +62,8 @@ func (g steps) guard(s *Store, c *store.Change) (store.Outcome, bool) {
 	if f := d.cases[c.Row.Case]; f != nil && !g.compare {
 		same.Expect, same.Since = f.row.Seq, f.row.At
 	}
-	if !d.isCurrent(&same) || g.register && !d.knewRegister(c) {
-		return store.Outcome{Kind: store.Conflict, Seq: d.seq(c.Row.Case), Register: int64(len(d.register))}, true
+	if !d.isCurrent(&same) || g.configLog && !d.knewConfigLog(c) {
+		return store.Outcome{Kind: store.Conflict, Seq: d.seq(c.Row.Case), ConfigLog: int64(len(d.configLog))}, true
 	}
 	return store.Outcome{}, false
 }

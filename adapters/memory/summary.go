@@ -189,8 +189,8 @@ func (d *district) count(now time.Time, by store.Grouping) []store.Count {
 		total := totals[group]
 		total.Group = group
 		total.Cases++
-		total.Settled += contribution.Settled
-		total.SettledLate += contribution.SettledLate
+		total.Resolved += contribution.Resolved
+		total.ResolvedLate += contribution.ResolvedLate
 
 		// Late is the time after which an office is late, so it may lie ahead. No work is owed in an ended case.
 		isLate := row.Outcome == "" && !row.Late.IsZero() && row.Late.Before(now)

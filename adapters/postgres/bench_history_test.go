@@ -73,7 +73,7 @@ func (c *contender) prepare(b *testing.B, rows int) {
 		}
 	}
 	for i := range 6400 {
-		c.cases = append(c.cases, move(districts[i%20], uuid.Must(uuid.NewV7()), 0))
+		c.cases = append(c.cases, transition(districts[i%20], uuid.Must(uuid.NewV7()), 0))
 	}
 	c.run(b, 100)
 	c.took, c.wal, c.moved = 0, 0, 0
@@ -97,7 +97,7 @@ func (c *contender) run(b *testing.B, batches int) {
 			b.Fatalf("Commit = %v, %v; want Won", out, err)
 		}
 		for i := range batch {
-			m := move(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)
+			m := transition(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)
 			m.Entries[0].Bytes, m.Entries[0].Command = make([]byte, 300), c.id()
 			batch[i] = m
 		}

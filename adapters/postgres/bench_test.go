@@ -22,7 +22,7 @@ func BenchmarkCommit(b *testing.B) {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {
 			batch := make([]store.Change, size)
 			for i := range batch {
-				batch[i] = move(districts[i%20], uuid.Must(uuid.NewV7()), 0)
+				batch[i] = transition(districts[i%20], uuid.Must(uuid.NewV7()), 0)
 			}
 			for b.Loop() {
 				out, err := s.Commit(ctx, batch)
@@ -30,7 +30,7 @@ func BenchmarkCommit(b *testing.B) {
 					b.Fatalf("Commit = %v, %v; want Won", out, err)
 				}
 				for i := range batch {
-					batch[i] = move(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)
+					batch[i] = transition(batch[i].Row.District, batch[i].Row.Case, batch[i].Row.Seq)
 					batch[i].Entries[0].Bytes = make([]byte, 300)
 				}
 			}

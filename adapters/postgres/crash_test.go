@@ -26,9 +26,9 @@ func work(t *testing.T, s *Store, district string, wins *atomic.Int64) (w caller
 	var c store.Change
 	for i := 0; ; i++ {
 		if i%5 == 0 {
-			c = move(district, uuid.Must(uuid.NewV7()), 0)
+			c = transition(district, uuid.Must(uuid.NewV7()), 0)
 		} else {
-			c = move(district, c.Row.Case, c.Row.Seq)
+			c = transition(district, c.Row.Case, c.Row.Seq)
 		}
 		out, err := s.Commit(ctx, []store.Change{c})
 		if err != nil {

@@ -24,8 +24,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -44,12 +44,12 @@ roles: {desk: Desk, signer: Signer}
 loop_policy: {at_most: 1, refuse: Returned once already}
 open: {title: File, by: [desk], to: unpaid}
 states:
-  unpaid: {owner: desk, duty: Take the fee, within: 1 working day, moves: {pay: {title: Paid, to: paid}}}
+  unpaid: {owner: desk, duty: Take the fee, within: 1 working day, transitions: {pay: {title: Paid, to: paid}}}
   paid:
     owner: signer
     duty: Sign
     within: 1 working day
-    moves: {sign: {title: Sign, to: done}, return: {title: Return, sends_back: true, needs: [reason], to: unpaid}}
+    transitions: {sign: {title: Sign, to: done}, return: {title: Return, sends_back: true, needs: [reason], to: unpaid}}
   done: {title: Done, outcome: done}
 `)},
 	"town.yaml": {Data: []byte(`language: 1
@@ -159,8 +159,8 @@ func (s shop) rows(ref string) (n int) {
 }
 
 // stored returns the kinds of the entries in the district's log, in which a query cannot hide a missing one, by case.
-func (s shop) stored() map[string][]casefile.Kind {
-	kinds := map[string][]casefile.Kind{}
+func (s shop) stored() map[string][]journal.Kind {
+	kinds := map[string][]journal.Kind{}
 	for rec, err := range s.store.Log(s.Context(), "town", 0) {
 		s.must(err)
 		kinds[rec.Case.String()] = append(kinds[rec.Case.String()], "")
@@ -169,7 +169,7 @@ func (s shop) stored() map[string][]casefile.Kind {
 		c, err := s.ann.Case(s.Context(), ref)
 		s.must(err)
 		for i := range list {
-			list[i] = c.Journal[i].Kind
+			list[i] = c.History[i].Kind
 		}
 	}
 	return kinds
@@ -200,21 +200,21 @@ var joinCases = []struct {
 		a.plain(a.ben, ref, "return")
 		a.plain(a.ann, ref, "pay")
 		_, err := a.ben.Do(a.Context(), ref, engine.Command{Event: "return", Input: map[string]any{engine.KeyReason: "Again"}, InTx: a.record(ref, ref, nil)})
-		if !slices.Contains(a.stored()[ref], casefile.RefusedByPolicy) {
+		if !slices.Contains(a.stored()[ref], journal.RefusedByPolicy) {
 			a.Error("the refusal is not in the journal")
 		}
 		return err
 	}},
 	{name: "refused after a timer fell due", want: errs.ErrRefused, state: "unpaid", do: func(a, _ shop, ref string) error {
 		_, err := a.ann.Do(a.Context(), ref, engine.Command{Event: "sign", At: a.nextWeek(), InTx: a.record(ref, ref, nil)})
-		if !slices.Contains(a.stored()[ref], casefile.Expired) {
+		if !slices.Contains(a.stored()[ref], journal.Expired) {
 			a.Error("the timer's entry was not committed")
 		}
 		return err
 	}},
 	{name: "accepted after a timer fell due", calls: 1, rows: 1, state: "paid", do: func(a, _ shop, ref string) error {
 		_, err := a.ann.Do(a.Context(), ref, engine.Command{Event: "pay", At: a.nextWeek(), InTx: a.record(ref, ref, nil)})
-		if !slices.Contains(a.stored()[ref], casefile.Expired) {
+		if !slices.Contains(a.stored()[ref], journal.Expired) {
 			a.Error("the timer's entry was not committed")
 		}
 		return err
@@ -385,15 +385,15 @@ func TestAStoreThatCannotJoinSaysSoFirst(t *testing.T) {
 	})
 }
 
-// checkRowsMatchMoves fails if a case has a payment without its move, or the reverse. It returns the number of moves.
-func (s shop) checkRowsMatchMoves() (moves int) {
+// checkRowsMatchTransitions fails if a case has a payment without its move, or the reverse. It returns the number of moves.
+func (s shop) checkRowsMatchTransitions() (transitions int) {
 	for ref, kinds := range s.stored() {
-		moved := len(slices.DeleteFunc(kinds, func(k casefile.Kind) bool { return k != casefile.Moved }))
-		if moves += moved; s.rows(ref) != moved {
+		moved := len(slices.DeleteFunc(kinds, func(k journal.Kind) bool { return k != journal.Moved }))
+		if transitions += moved; s.rows(ref) != moved {
 			s.Errorf("case %s has %d moves and %d rows", ref, moved, s.rows(ref))
 		}
 	}
-	return moves
+	return transitions
 }
 
 func TestACutConnectionKeepsRowAndMoveTogether(t *testing.T) {
@@ -415,8 +415,8 @@ func TestACutConnectionKeepsRowAndMoveTogether(t *testing.T) {
 				s.must(s.pay(ref, nil))
 				cuts++
 			}
-			if moves := s.checkRowsMatchMoves(); moves != cuts || proxy.Cuts() != cuts {
-				t.Errorf("%d moves and %d cuts, want %d", moves, proxy.Cuts(), cuts)
+			if transitions := s.checkRowsMatchTransitions(); transitions != cuts || proxy.Cuts() != cuts {
+				t.Errorf("%d moves and %d cuts, want %d", transitions, proxy.Cuts(), cuts)
 			}
 		})
 	}
@@ -462,8 +462,8 @@ func TestKillKeepsRowAndMoveTogether(t *testing.T) {
 			if driver != "sqlite" { // the server may still be committing for the dead process, which has the district's lock
 				s.open()
 			}
-			if moves := s.checkRowsMatchMoves(); moves < acknowledged || acknowledged < rounds {
-				t.Errorf("%d moves, and %d were acknowledged", moves, acknowledged)
+			if transitions := s.checkRowsMatchTransitions(); transitions < acknowledged || acknowledged < rounds {
+				t.Errorf("%d moves, and %d were acknowledged", transitions, acknowledged)
 			}
 		})
 	}

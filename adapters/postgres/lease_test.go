@@ -30,7 +30,7 @@ func TestAMixedBatchDoesNotWaitForALockedDistrict(t *testing.T) {
 	lockDistrict(t, s, "d2")
 	for _, again := range []int64{0, 1} { // the same case twice takes the other function
 		id := uuid.New()
-		batch := []store.Change{move("d1", id, 0), move("d2", uuid.New(), 0), move("d1", id, 1)}[:2+again]
+		batch := []store.Change{transition("d1", id, 0), transition("d2", uuid.New(), 0), transition("d1", id, 1)}[:2+again]
 		wantWithin(t, lockTimeout, func() {
 			if _, err := s.Commit(ctx, batch); !errors.Is(err, store.ErrUnavailable) {
 				t.Errorf("error %v, want unavailable", err)
@@ -63,7 +63,7 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 	enrol(t, s, "d1")
 	ids := []uuid.UUID{uuid.Must(uuid.NewV7()), uuid.Must(uuid.NewV7())}
 	for _, id := range ids {
-		c := move("d1", id, 0)
+		c := transition("d1", id, 0)
 		c.Row.Wake = c.Row.At.Add(time.Minute)
 		if out, err := s.Commit(ctx, []store.Change{c}); err != nil || out[0].Kind != store.Won {
 			t.Fatalf("Commit = %v, %v; want Won", out, err)

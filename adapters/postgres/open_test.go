@@ -157,7 +157,7 @@ func TestAnOwnerMigratesAndWorksAsTheApplication(t *testing.T) {
 		t.Fatalf("it works as %q (%v)", role, err)
 	}
 	enrol(t, s, "d1")
-	if out, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
+	if out, err := s.Commit(ctx, []store.Change{transition("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
 		t.Fatalf("Commit as the owner = %v, %v; want Won", out, err)
 	}
 	for _, statement := range []string{
@@ -189,7 +189,7 @@ func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	member := login(t, owned, "in role motcua_app")
 	s := connectTo(t, member, false)
 	enrol(t, s, "d1")
-	if out, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
+	if out, err := s.Commit(ctx, []store.Change{transition("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
 		t.Fatalf("Commit as a member of motcua_app = %v, %v; want Won", out, err)
 	}
 	bare := pgtest.Start(t)
@@ -334,10 +334,10 @@ func TestReadOnlyWritesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)}); !errors.Is(err, store.ErrReadOnly) {
+	if _, err := s.Commit(ctx, []store.Change{transition("d1", uuid.New(), 0)}); !errors.Is(err, store.ErrReadOnly) {
 		t.Errorf("commit: %v", err)
 	}
-	if err := s.Append(ctx, "d1", 0, []store.RegisterRecord{{Position: 1, At: start, Kind: "k", Bytes: []byte("b")}}); !errors.Is(err, store.ErrReadOnly) {
+	if err := s.Append(ctx, "d1", 0, []store.ConfigLogRecord{{Position: 1, At: start, Kind: "k", Bytes: []byte("b")}}); !errors.Is(err, store.ErrReadOnly) {
 		t.Errorf("append: %v", err)
 	}
 	if _, err := s.WallTime(ctx); err != nil {

@@ -18,20 +18,20 @@ var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 func enrol(t testing.TB, s *Store, districts ...string) {
 	t.Helper()
 	for _, d := range districts {
-		if err := s.Append(ctx, d, 0, []store.RegisterRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("r")}}); err != nil {
+		if err := s.Append(ctx, d, 0, []store.ConfigLogRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("r")}}); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// move returns a change with one entry and a new command id, for a case at seq expect.
-func move(district string, c uuid.UUID, expect int64) store.Change {
+// transition returns a change with one entry and a new command id, for a case at seq expect.
+func transition(district string, c uuid.UUID, expect int64) store.Change {
 	at, since := start.Add(time.Duration(expect+1)*time.Hour), time.Time{}
 	if expect > 0 {
 		since = at.Add(-time.Hour)
 	}
 	return store.Change{
-		Expect: expect, Since: since, Register: 1,
+		Expect: expect, Since: since, ConfigLog: 1,
 		Row:     store.Row{District: district, Case: c, Seq: expect + 1, At: at},
 		Entries: []store.Record{{Seq: expect + 1, Bytes: []byte(fmt.Sprint(district, c, expect)), Command: uuid.Must(uuid.NewV7())}},
 	}
@@ -59,10 +59,10 @@ func checkPoison(t *testing.T, s *Store) {
 		t.Run(name, func(t *testing.T) {
 			var batch []store.Change
 			for i := range 64 {
-				batch = append(batch, move([]string{"d1", "d2"}[i%2], uuid.New(), 0))
+				batch = append(batch, transition([]string{"d1", "d2"}[i%2], uuid.New(), 0))
 			}
 			batch[20].Row.District = "nowhere"
-			batch[21] = move("d1", uuid.New(), 5)
+			batch[21] = transition("d1", uuid.New(), 5)
 			spoil(&batch[17])
 			out, err := s.Commit(ctx, batch)
 			if err != nil {

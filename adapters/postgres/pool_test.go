@@ -125,7 +125,7 @@ func TestAPgxpoolThatIsTooSmallHoldsNoCommitForLong(t *testing.T) {
 	}
 	limited, cancel := context.WithTimeout(ctx, 4*borrowTimeout)
 	defer cancel()
-	_, err = s.CommitWith(limited, move("d1", uuid.Must(uuid.NewV7()), 0), func(context.Context, *sql.Tx) error { return nil })
+	_, err = s.CommitWith(limited, transition("d1", uuid.Must(uuid.NewV7()), 0), func(context.Context, *sql.Tx) error { return nil })
 	if !errors.Is(err, store.ErrUnavailable) || !strings.Contains(err.Error(), "Config.Conns") {
 		t.Errorf("the error is %v", err)
 	}
@@ -179,7 +179,7 @@ func TestAProgramsFunctionHasOnlyTheProgramsRights(t *testing.T) {
 	for statement, want := range map[string]store.OutcomeKind{
 		"insert into payment values ('d1')": store.Won, "insert into payment values ('d2')": store.Failed, "delete from motcua.journal": store.Failed,
 	} {
-		out, err := s.CommitWith(ctx, move("d1", uuid.Must(uuid.NewV7()), 0), func(ctx context.Context, tx *sql.Tx) error {
+		out, err := s.CommitWith(ctx, transition("d1", uuid.Must(uuid.NewV7()), 0), func(ctx context.Context, tx *sql.Tx) error {
 			_, err := tx.ExecContext(ctx, statement)
 			return err
 		})

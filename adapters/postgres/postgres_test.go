@@ -88,7 +88,7 @@ func TestStoreByDistrict(t *testing.T) {
 }
 
 // byDistrict makes a store on one server call it as it would call Citus.
-func byDistrict(s *Store) { s.apart = true }
+func byDistrict(s *Store) { s.isSharded = true }
 
 // runSuite runs the suite on one database, which it empties before each check.
 func runSuite(t *testing.T, one string, adjust func(*Store)) {

@@ -38,7 +38,7 @@ func TestACutConnectionExecutesOnce(t *testing.T) {
 	}
 	defer s.Close()
 	for i := range 24 {
-		c := move("d1", uuid.Must(uuid.NewV7()), 0)
+		c := transition("d1", uuid.Must(uuid.NewV7()), 0)
 		how := []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend}[i%3]
 		p.CutOn("commit_v4", how, []time.Duration{0, 2 * time.Millisecond, 20 * time.Millisecond}[i/3%3])
 		_, err := s.Commit(ctx, []store.Change{c})
@@ -87,7 +87,7 @@ func TestTheDriverAloneExecutesTwice(t *testing.T) {
 	// On a busy machine the second execution may overtake the first, and then wins.
 	testenv.WaitUntil(t, "the replay of a first execution that nobody was told of", func() bool {
 		p.CutOn("commit_v4", pgtest.CutEOF, 50*time.Millisecond)
-		out, err := s.Commit(ctx, []store.Change{move("d1", uuid.Must(uuid.NewV7()), 0)})
+		out, err := s.Commit(ctx, []store.Change{transition("d1", uuid.Must(uuid.NewV7()), 0)})
 		must(t, err)
 		return out[0].Kind == store.Replayed
 	})
@@ -105,9 +105,9 @@ func TestACutDuringCommitIsFoundOut(t *testing.T) {
 	}
 	defer s.Close()
 	for i, how := range []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend, pgtest.CutReset, pgtest.CutEOF} {
-		poison := move("d1", uuid.Must(uuid.NewV7()), 0)
+		poison := transition("d1", uuid.Must(uuid.NewV7()), 0)
 		poison.Private = []store.PrivateValue{{Seq: 1, Name: noise(9000)}}
-		good := move("d1", uuid.Must(uuid.NewV7()), 0)
+		good := transition("d1", uuid.Must(uuid.NewV7()), 0)
 		p.CutOn("COMMIT", how, 30*time.Millisecond)
 		if _, err := s.Commit(ctx, []store.Change{good, poison}); !errors.Is(err, store.ErrUnavailable) {
 			t.Fatalf("cut %d: error %v, want unavailable", i, err)

@@ -113,7 +113,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 	enrol(t, s, "d1", "d2")
 	var batch []store.Change
 	for i := range 600 {
-		c := move([]string{"d1", "d2"}[i%2], uuid.Must(uuid.NewV7()), 0)
+		c := transition([]string{"d1", "d2"}[i%2], uuid.Must(uuid.NewV7()), 0)
 		c.Row.Follows = uuid.New()
 		c.Row.Wake = c.Row.At.Add(time.Duration(i) * time.Hour)
 		c.Row.Number.Series = fmt.Sprint("s", i%20, "-")
@@ -154,7 +154,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		indexes string
 		args    []any
 	}{
-		"sqlRegisterPage":     {"register_pkey", []any{district, 0, 5}},
+		"sqlConfigLogPage":    {"register_pkey", []any{district, 0, 5}},
 		"sqlRows":             {"cases_pkey", []any{district, cases.bytes()}},
 		"sqlCases":            {"cases_pkey", []any{district, id, 5, 1}},
 		"sqlSummaryOfMany":    {"summary_pkey", []any{district, cases.bytes()}},
@@ -249,9 +249,9 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	commit := func(n int, expect int64) {
 		var batch []store.Change
 		for i := range n {
-			c := move([]string{"d1", "d2"}[i%2], uuid.Must(uuid.NewV7()), 0)
+			c := transition([]string{"d1", "d2"}[i%2], uuid.Must(uuid.NewV7()), 0)
 			if expect > 0 {
-				c = move(last[i].Row.District, last[i].Row.Case, expect)
+				c = transition(last[i].Row.District, last[i].Row.Case, expect)
 			}
 			c.Row.Wake = c.Row.At.Add(time.Hour)
 			c.Private = []store.PrivateValue{{Seq: expect + 1, Name: "n", Value: []byte("v")}}
@@ -314,7 +314,7 @@ func oneInt(n int64) []byte   { a := array{elem: oid.T_int8}; a.int(n); return a
 func TestTheCommitNeedsReadCommitted(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
-	args := commitArgs([]pending{{Change: new(move("d1", uuid.New(), 0)), district: sqlstore.DistrictID("d1")}})
+	args := commitArgs([]pending{{Change: new(transition("d1", uuid.New(), 0)), district: sqlstore.DistrictID("d1")}})
 	for level, wrong := range map[sql.IsolationLevel]bool{sql.LevelReadCommitted: false, sql.LevelRepeatableRead: true, sql.LevelSerializable: true} {
 		for statement, args := range map[string][]any{sqlCommit: args, sqlBatch: args[1:]} {
 			tx, err := s.db.BeginTxx(ctx, &sql.TxOptions{Isolation: level})

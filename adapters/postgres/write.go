@@ -23,8 +23,8 @@ const (
 )
 
 // Append implements [store.Registers].
-func (s *Store) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
-	if err := store.CheckRegister(district, expect, records); err != nil {
+func (s *Store) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
+	if err := store.CheckConfigLog(district, expect, records); err != nil {
 		return err
 	}
 	id := sqlstore.DistrictID(district)
@@ -254,8 +254,8 @@ func putSummary(columns []array, summary *store.Summary) {
 
 	columns[10].instant(sqlstore.OrNever(summary.Due))
 	columns[11].instant(summary.Late)
-	columns[12].instant(summary.Settled)
-	columns[13].bool(summary.SettledLate)
+	columns[12].instant(summary.Resolved)
+	columns[13].bool(summary.ResolvedLate)
 
 	columns[14].text(summary.Found)
 	columns[15].instant(summary.Opened)
@@ -266,7 +266,7 @@ func putSummary(columns []array, summary *store.Summary) {
 	columns[19].text(string(summary.Figures))
 	columns[20].text(summary.CountsIn)
 	columns[21].instant(summary.CountedAt)
-	columns[22].text(summary.Outline)
+	columns[22].text(summary.WorklistRow)
 }
 
 // Erase implements [store.PrivateValues]. The values become unreadable at once. Their bytes leave

@@ -19,12 +19,12 @@ func (req *request) act(own *ownCase) error {
 	do := func(_ string, input map[string]any) (applicant.Case, error) { // the action's id makes it idempotent
 		return own.client.Do(req.ctx(), own.Number, id, input)
 	}
-	task := &errand{place: own.DistrictTitle, back: req.backToCase(own), client: own.client, send: do}
+	task := &submission{place: own.DistrictTitle, back: req.backToCase(own), client: own.client, send: do}
 
 	var err error
 	if action, ok := findAction(&own.Case, id); ok {
 		task.title = action.Title
-		task.button = req.say("Confirm and send")
+		task.button = req.tr("Confirm and send")
 		task.fields = action.Form
 		err = req.fillIn(task)
 	} else {
@@ -53,7 +53,7 @@ func findAction(c *applicant.Case, id string) (_ applicant.Action, ok bool) {
 
 // sendAgain answers a request for an action that the case does not have now. If the applicant has pressed the last
 // button twice, the second request is a retry, and ends as the first did.
-func (req *request) sendAgain(task *errand) error {
+func (req *request) sendAgain(task *submission) error {
 	if req.r.Method != http.MethodPost { // as after the browser's Back button
 		return req.redirect(task.back.URL)
 	}

@@ -86,11 +86,11 @@ func (a *answers) input(lang i18n.Lang) map[string]any {
 
 // readAnswers reads a posted form, and stores its files as they arrive. What cannot be read or stored becomes a
 // problem, so that the rest is not lost.
-func (req *request) readAnswers(task *errand) *answers {
+func (req *request) readAnswers(task *submission) *answers {
 	given := &answers{values: url.Values{}, files: map[string]int{}}
 	posted := url.Values{}
 	if err := req.readParts(task, posted, given); err != nil {
-		given.addProblem("", req.say("The form did not arrive whole. Please check it and send it again."))
+		given.addProblem("", req.tr("The form did not arrive whole. Please check it and send it again."))
 	}
 
 	given.formID = posted.Get("form")
@@ -112,7 +112,7 @@ func (req *request) readAnswers(task *errand) *answers {
 
 // readParts adds the inputs of a multipart form to posted, each stored file as if it had been kept. It notes in given
 // why a file was not stored.
-func (req *request) readParts(task *errand, posted url.Values, given *answers) error {
+func (req *request) readParts(task *submission, posted url.Values, given *answers) error {
 	body := &io.LimitedReader{R: web.ReceiveUpload(req.w, req.r, maxFormBytes)}
 	req.r.Body = io.NopCloser(body)
 	parts, err := req.r.MultipartReader()
@@ -151,7 +151,7 @@ func (req *request) readParts(task *errand, posted url.Values, given *answers) e
 
 // readPart reads a part to its end, or until its text exceeds room.
 func (req *request) readPart(
-	task *errand, part *multipart.Part, room int64, given *answers,
+	task *submission, part *multipart.Part, room int64, given *answers,
 ) (name, value string, err error) {
 	document, isFileInput := strings.CutPrefix(part.FormName(), filePrefix)
 	if !isFileInput {
@@ -169,10 +169,10 @@ func (req *request) readPart(
 }
 
 // store uploads a file, and returns the value that keeps it in the form. If it cannot, it notes why and returns "".
-func (req *request) store(task *errand, field *view.FormField, part *multipart.Part, given *answers) string {
+func (req *request) store(task *submission, field *view.FormField, part *multipart.Part, given *answers) string {
 	given.files[field.Name]++
 	if given.files[field.Name] > field.MaxItems {
-		tooMany := req.say("a document can have at most %d files; join its pages into one PDF", field.MaxItems)
+		tooMany := req.tr("a document can have at most %d files; join its pages into one PDF", field.MaxItems)
 		given.addProblem(field.Name, sentence(tooMany))
 		return ""
 	}
@@ -189,14 +189,14 @@ func (req *request) store(task *errand, field *view.FormField, part *multipart.P
 	switch {
 	case errors.As(content.err, new(*http.MaxBytesError)):
 		limit := procedure.Size(field.MaxBytes).String()
-		given.addProblem(field.Name, req.say("The file «%s» is larger than %s.", part.FileName(), limit)+" "+
-			req.say("Scan or photograph it at a lower quality, or send each page as a file of its own."))
+		given.addProblem(field.Name, req.tr("The file «%s» is larger than %s.", part.FileName(), limit)+" "+
+			req.tr("Scan or photograph it at a lower quality, or send each page as a file of its own."))
 	case content.err != nil: // the sender has failed, and not the server
-		given.addProblem(field.Name, req.say("The file «%s» did not arrive whole.", part.FileName()))
+		given.addProblem(field.Name, req.tr("The file «%s» did not arrive whole.", part.FileName()))
 	case errors.Is(err, errs.ErrInvalid) && content.hasContent && !takesAdvisedTypes:
-		given.addProblem(field.Name, req.say("The file «%s» is of a type that we cannot take. %s", part.FileName(), field.Limits))
+		given.addProblem(field.Name, req.tr("The file «%s» is of a type that we cannot take. %s", part.FileName(), field.Limits))
 	case err != nil:
-		given.addProblem(field.Name, req.say("The file «%s» was not added. %s", part.FileName(), req.explain(err)))
+		given.addProblem(field.Name, req.tr("The file «%s» was not added. %s", part.FileName(), req.explain(err)))
 	default:
 		return upload.ID + " " + upload.Name
 	}

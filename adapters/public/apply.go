@@ -23,11 +23,11 @@ func (req *request) apply() error {
 		return req.askToSignIn(offered)
 	}
 
-	err = req.fillIn(&errand{
+	err = req.fillIn(&submission{
 		title:  offered.Offer.Title,
 		place:  offered.District.Title,
-		back:   link{req.say("Documents, fee and time"), about},
-		button: req.say("Send the application"),
+		back:   link{req.tr("Documents, fee and time"), about},
+		button: req.tr("Send the application"),
 		fields: offered.Offer.Form,
 		client: req.login,
 		send: func(formID string, input map[string]any) (applicant.Case, error) {
@@ -44,8 +44,8 @@ func (req *request) apply() error {
 	// answers.
 	if errors.Is(err, errs.ErrConflict) {
 		page := errorPage{
-			layout: req.newLayout(req.say("You have already sent this application"), offered.District.Title),
-			Advice: req.say("It is among your cases, with the answers that you sent first. To change them, ask the desk."),
+			layout: req.newLayout(req.tr("You have already sent this application"), offered.District.Title),
+			Advice: req.tr("It is among your cases, with the answers that you sent first. To change them, ask the desk."),
 		}
 		return req.render(web.Status(web.CodeConflict), "error.html", page)
 	}
@@ -62,8 +62,8 @@ func (req *request) askToSignIn(offered *offerPage) error {
 	// The session has ended while the form was filled in. A redirect would end at the identity provider, and the page's
 	// Content-Security-Policy lets no form lead to another site, so the button would seem to do nothing.
 	page := errorPage{
-		layout:    req.newLayout(req.say("This has not been sent yet"), offered.District.Title),
-		Advice:    req.say("You are no longer signed in. Please sign in and fill in the form again."),
+		layout:    req.newLayout(req.tr("This has not been sent yet"), offered.District.Title),
+		Advice:    req.tr("You are no longer signed in. Please sign in and fill in the form again."),
 		SignInURL: address,
 	}
 	return req.render(web.Status(web.CodeSignedOut), "error.html", page)

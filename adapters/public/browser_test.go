@@ -79,7 +79,7 @@ func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
 	b.Submit("Xem lại")
 	b.Submit("Xác nhận")
 
-	f.move(number, "an", "apologise", input{"reason": "Hồ sơ nhà năm 1998 phải mượn từ kho lưu trữ.", "promised": "2026-11-27"})
+	f.transition(number, "an", "apologise", input{"reason": "Hồ sơ nhà năm 1998 phải mượn từ kho lưu trữ.", "promised": "2026-11-27"})
 	b.inspect("apology", "/public/cases/"+number)
 	b.Submit("Rút hồ sơ")
 	b.Inspect("public-withdraw")
@@ -96,8 +96,8 @@ func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
 func TestThePagesOfAReceiptAreAccessible(t *testing.T) {
 	f, number := newFixtureWithTwoAsks(t)
 	charged := f.receive("Lê Hà")
-	f.move(charged.Number, "an", "apologise", input{"reason": "Phải mượn hồ sơ lưu trữ.", "promised": "2026-11-27"})
-	f.move(charged.Number, "an", "charge", input{"fee_due": 75000})
+	f.transition(charged.Number, "an", "apologise", input{"reason": "Phải mượn hồ sơ lưu trữ.", "promised": "2026-11-27"})
+	f.transition(charged.Number, "an", "charge", input{"fee_due": 75000})
 
 	b := f.browse("")
 	b.inspect("lookup", lookupURL(number, "BBBBBBBB"))

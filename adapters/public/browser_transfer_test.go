@@ -61,14 +61,14 @@ func TestACitizenFollowsTwoTransfersOnAPhone(t *testing.T) {
 	}
 
 	f.check(f.Advance(t.Context(), monday.Add(25*time.Hour)))
-	f.move(receipt.Number, "an", engine.Transfer, input{"district": "xa-b", "reason": reason})
+	f.transition(receipt.Number, "an", engine.Transfer, input{"district": "xa-b", "reason": reason})
 	lookUp()
 	inspect("first", "transferred to Binh Minh ward", "3 phố Bến", "It was first promised for", "Monday 23 Nov")
 	b.Submit("Notice: Application transferred to Binh Minh ward")
 	inspect("notice", "Phường Bình Minh", "Mai Thị Hoa")
 
 	f.check(f.Advance(t.Context(), monday.Add(49*time.Hour)))
-	f.move(second, "an", engine.Transfer, input{"district": "xa-c", "reason": reason})
+	f.transition(second, "an", engine.Transfer, input{"district": "xa-c", "reason": reason})
 	f.askForDrawing(third)
 	lookUp()
 	inspect("second", "transferred to Binh Minh ward", "transferred to Cua Nam ward", "8 phố Cầu", "New files are added")

@@ -39,9 +39,9 @@ func (req *request) showCases() error {
 		return err
 	}
 
-	page := casesPage{layout: req.newLayout(req.say("for_applicant::My cases"), ""), IsIncomplete: len(all.Missing) > 0}
+	page := casesPage{layout: req.newLayout(req.tr("for_applicant::My cases"), ""), IsIncomplete: len(all.Missing) > 0}
 	for _, own := range all.Cases {
-		filed := req.say("Filed at %s on %s", own.Received.Format("15:04"), req.day(&own, own.Received))
+		filed := req.tr("Filed at %s on %s", own.Received.Format("15:04"), req.day(&own, own.Received))
 		page.Cases = append(page.Cases, listedCase{own, filed})
 	}
 	return req.render(http.StatusOK, "cases.html", page)
@@ -65,10 +65,10 @@ type casePage struct {
 	// Lead is the first sentence of the message, which is set large, and Rest the others.
 	Lead, Rest string
 
-	FirstPromised string // "" unless the date has changed and still matters
-	Asks          []ask
-	Stages        []stage // none unless the applicant only has to wait
-	Papers        []paper
+	OriginalDue string // "" unless the date has changed and still matters
+	Asks        []ask
+	Stages      []stage // none unless the applicant only has to wait
+	Papers      []paper
 	// Notice is the latest notice while the case is with the office, unless it is outdated. It may be an invitation,
 	// so it is shown first.
 	Notice *paper
@@ -119,7 +119,7 @@ func (req *request) showCase(own *ownCase) error {
 	query := req.r.URL.Query()
 	isUnderWay := own.Status != applicant.Ready && own.Status != applicant.Ended
 	page := casePage{
-		layout:          req.newLayout(req.say("for_applicant::Case %s", own.Number), own.DistrictTitle),
+		layout:          req.newLayout(req.tr("for_applicant::Case %s", own.Number), own.DistrictTitle),
 		Case:            &own.Case,
 		IsSent:          query.Has(sentQuery),
 		IsStale:         query.Has(staleQuery),
@@ -150,10 +150,10 @@ func (req *request) showCase(own *ownCase) error {
 	page.IsGranted = own.Status == applicant.Ready && !page.IsRefused && !own.IsConfidential
 
 	// Promised is nil if no time limit runs. Once the case is ready or has ended, the first promise is of no use.
-	hasNewDate := own.Promised != nil && own.FirstPromised != nil && !own.Promised.Equal(*own.FirstPromised)
+	hasNewDate := own.Promised != nil && own.OriginalDue != nil && !own.Promised.Equal(*own.OriginalDue)
 	isLateWithoutDate := own.Late && own.Promised == nil
 	if isUnderWay && (hasNewDate || isLateWithoutDate) {
-		page.FirstPromised = req.due(&own.Case, own.FirstPromised, now)
+		page.OriginalDue = req.due(&own.Case, own.OriginalDue, now)
 	}
 
 	// An applicant who only has to wait is shown the stages. One who is asked for something gets the latest paper,
@@ -219,12 +219,12 @@ func (req *request) papers(c *applicant.Case) []paper {
 
 		isEarlierFile := issued.Kind == applicant.FileKind && !issued.IsResult
 		if isEarlierFile && (c.Status == applicant.Ready || c.Status == applicant.Ended) {
-			papers[i].Remark = req.say("Sent earlier. This is not the result.")
+			papers[i].Remark = req.tr("Sent earlier. This is not the result.")
 		}
 
 		// A supplement or a payment may issue another receipt, with a new date. The latest paper comes first.
 		if isReceipt(issued) && slices.ContainsFunc(c.Papers[:i], isReceipt) {
-			papers[i].Remark = req.say("Replaced by the later receipt above.")
+			papers[i].Remark = req.tr("Replaced by the later receipt above.")
 		}
 	}
 	return papers
@@ -236,15 +236,15 @@ func isReceipt(p applicant.Paper) bool { return p.Kind == string(view.SlipReceip
 
 // stages returns the way of a case that the office is working on.
 func (req *request) stages(c *applicant.Case) []stage {
-	first := stage{Title: req.say("for_applicant::Received"), Note: req.day(c, c.Received)}
-	work := stage{Title: req.say("for_applicant::Being processed"), IsCurrent: true}
-	result := stage{Title: req.say("for_applicant::The result"), IsAhead: true}
+	first := stage{Title: req.tr("for_applicant::Received"), Note: req.day(c, c.Received)}
+	work := stage{Title: req.tr("for_applicant::Being processed"), IsCurrent: true}
+	result := stage{Title: req.tr("for_applicant::The result"), IsAhead: true}
 
 	if c.Status == applicant.Filed {
-		first.Title = req.say("for_applicant::Filed")
+		first.Title = req.tr("for_applicant::Filed")
 	}
 	if c.ResultBy == procedure.ResultOnline {
-		result.Title = req.say("for_applicant::The result, online")
+		result.Title = req.tr("for_applicant::The result, online")
 	}
 	return []stage{first, work, result}
 }
@@ -274,13 +274,13 @@ func dial(phone string) string {
 func (req *request) deskHours(cal *calendar.Calendar, now time.Time) []openDay {
 	weekday := func(day calendar.Date) i18n.Text { return i18n.Weekday(day.Weekday()) }
 	next := cal.DateOf(cal.NextOpen(now))
-	heading := req.say("Open on %s %s", weekday(next), timetext.ShortDate(next))
+	heading := req.tr("Open on %s %s", weekday(next), timetext.ShortDate(next))
 	lines := []openDay{{heading, web.FormatHours(cal.Hours(next))}}
 
 	today := cal.DateOf(now)
 	for day := today; day < today+7; day++ {
 		if hours := web.FormatHours(cal.CounterHours(day)); hours != "" {
-			lines = append(lines, openDay{req.say("The counter is also open on %s, except during holidays", weekday(day)), hours})
+			lines = append(lines, openDay{req.tr("The counter is also open on %s, except during holidays", weekday(day)), hours})
 		}
 	}
 	return lines

@@ -15,7 +15,7 @@ func TestTheCasePageSaysWhatToDo(t *testing.T) {
 	minh := f.visit("")
 	minh.scan(receipt).expect(http.StatusOK, "23/11", "không cần làm gì", "Nhận kết quả trực tuyến").expectNone("Nguyễn Văn An")
 
-	f.move(receipt.Number, "an", "ask", input{"reason": "Chưa rõ ai đứng tên đất.", "lacks": "drawing", "items": "Hợp đồng thuê đất"})
+	f.transition(receipt.Number, "an", "ask", input{"reason": "Chưa rõ ai đứng tên đất.", "lacks": "drawing", "items": "Hợp đồng thuê đất"})
 	asked := minh.scan(receipt).expect(http.StatusOK,
 		"cần bổ sung", "hết thứ tư 16/12", "Chưa rõ ai đứng tên đất.", "Bản vẽ", "Hợp đồng thuê đất",
 		"Hoặc mang đến Bộ phận Một cửa, 12 phố Chợ", "thứ hai 16/11")
@@ -36,7 +36,7 @@ func TestALateCaseWithoutADueDateShowsItsFirstPromise(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "stops: [collect,", "stops: [sign, collect,", 1)})
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "an", "submit", nil)
+	f.transition(receipt.Number, "an", "submit", nil)
 	f.visit("").scan(receipt).expect(http.StatusOK).expectNone("Ngày hẹn trước là")
 
 	f.check(f.Advance(t.Context(), monday.AddDate(0, 0, 14)))
@@ -46,13 +46,13 @@ func TestALateCaseWithoutADueDateShowsItsFirstPromise(t *testing.T) {
 func TestAnApologyReachesTheApplicant(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "an", "apologise", input{"reason": "Phải mượn hồ sơ lưu trữ.", "promised": "2026-11-27"})
+	f.transition(receipt.Number, "an", "apologise", input{"reason": "Phải mượn hồ sơ lưu trữ.", "promised": "2026-11-27"})
 
 	minh := f.visit("")
 	shown := minh.scan(receipt).expect(http.StatusOK, "xin lỗi", "27/11", "23/11", "Phải mượn hồ sơ lưu trữ.")
 	minh.click(shown, "Phiếu xin lỗi").expect(http.StatusOK, "Mẫu số 04")
 
-	f.move(receipt.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-26"})
+	f.transition(receipt.Number, "an", engine.Correct, input{"reason": "Gõ nhầm", "promised": "2026-11-26"})
 	shown = minh.scan(receipt).expect(http.StatusOK, "26/11").expectNone("27/11")
 	minh.click(shown, "Phiếu xin lỗi").expect(http.StatusOK, "26/11/2026").expectNone("27/11")
 	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026").expectNone("26/11")
@@ -61,7 +61,7 @@ func TestAnApologyReachesTheApplicant(t *testing.T) {
 func TestAFeeIsAnAskWithoutAForm(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "an", "charge", input{"fee_due": 75000})
+	f.transition(receipt.Number, "an", "charge", input{"fee_due": 75000})
 	f.visit("").scan(receipt).expect(http.StatusOK, "lệ phí", "75.000 đồng", "hết thứ tư 16/12", "nơi và cách nộp").
 		expectNone("/actions/", "Bản vẽ")
 }
@@ -77,13 +77,13 @@ func TestAFeeIsAnnouncedOnlyWhileItMayBeOwed(t *testing.T) {
 	for event, values := range map[string]input{"deny": {"reason": "Sai"}, "refuse": {"reason": "Sai"}, "withdraw": nil} {
 		receipt := f.receive("Đỗ Minh")
 		f.visit("").scan(receipt).expect(http.StatusOK, "75.000")
-		f.move(receipt.Number, "an", event, values)
+		f.transition(receipt.Number, "an", event, values)
 		f.visit("").scan(receipt).expect(http.StatusOK).expectNone("75.000")
 	}
 
 	pay := func(number string, amount int) {
-		f.move(number, "an", "charge", input{"fee_due": 75000})
-		f.move(number, "an", "paid", input{"fee_paid": amount})
+		f.transition(number, "an", "charge", input{"fee_due": 75000})
+		f.transition(number, "an", "paid", input{"fee_paid": amount})
 	}
 	inFull, inPart := f.receive("Đỗ Minh"), f.receive("Lê Hoa")
 	pay(inFull.Number, 75000)
@@ -96,8 +96,8 @@ func TestAnOutdatedNoticeIsOnlyListed(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "to: payment", "issues: notice, to: payment", 1)})
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "an", "charge", input{"fee_due": 75000})
-	f.move(receipt.Number, "an", "paid", nil)
+	f.transition(receipt.Number, "an", "charge", input{"fee_due": 75000})
+	f.transition(receipt.Number, "an", "paid", nil)
 	f.visit("").scan(receipt).expect(http.StatusOK, "Tính lệ phí", "Ông, bà không cần làm gì lúc này.")
 }
 
@@ -105,10 +105,10 @@ func TestAnEarlierReceiptIsMarked(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "desk], to: sign", "desk], issues: receipt, to: sign", 1)})
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "an", "charge", input{"fee_due": 75000})
+	f.transition(receipt.Number, "an", "charge", input{"fee_due": 75000})
 	f.visit("").scan(receipt).expectNone("Đã được thay")
 
-	f.move(receipt.Number, "an", "paid", nil)
+	f.transition(receipt.Number, "an", "paid", nil)
 	f.visit("").scan(receipt).expect(http.StatusOK, "Đã được thay")
 }
 
@@ -134,7 +134,7 @@ func TestTheResultIsDownloaded(t *testing.T) {
 func TestARefusalHasItsReason(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "an", "refuse", input{"reason": "Nhà nằm trong hành lang đê."})
+	f.transition(receipt.Number, "an", "refuse", input{"reason": "Nhà nằm trong hành lang đê."})
 	f.visit("").scan(receipt).expect(http.StatusOK, "từ chối", "Nhà nằm trong hành lang đê.")
 }
 
@@ -151,7 +151,7 @@ func TestARefusalThatAwaitsCollectionIsNoGoodNews(t *testing.T) {
     waits_for: applicant
     duty: Trả văn bản từ chối | Hand the refusal over
     within: Đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản | Hand over, to: refused}
   done:`).Replace(permit)
 
@@ -160,7 +160,7 @@ func TestARefusalThatAwaitsCollectionIsNoGoodNews(t *testing.T) {
 			f := newEmptyFixture(t)
 			f.load(ward, map[string]string{"permit": text})
 			receipt := f.receive("Đỗ Minh")
-			f.move(receipt.Number, "an", "refuse", input{"reason": "Nhà nằm trong hành lang đê."})
+			f.transition(receipt.Number, "an", "refuse", input{"reason": "Nhà nằm trong hành lang đê."})
 
 			minh := f.visit("")
 			refused := minh.click(minh.scan(receipt), "English")
@@ -199,7 +199,7 @@ func TestAConfidentialCaseHasNoReasonAndNoPaper(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": confidential.Replace(permit)})
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "an", "ask", input{"reason": "Chưa rõ ông Kha xây khi nào", "lacks": "drawing", "items": "Ảnh nhà ông Kha"})
+	f.transition(receipt.Number, "an", "ask", input{"reason": "Chưa rõ ông Kha xây khi nào", "lacks": "drawing", "items": "Ảnh nhà ông Kha"})
 
 	anybody := f.visit("")
 	asked := anybody.scan(receipt).expect(http.StatusOK, "cần bổ sung", "Bản vẽ", "được giữ bí mật").expectNone("ông Kha", "/papers/")
@@ -211,10 +211,10 @@ func TestAConfidentialCaseHasNoReasonAndNoPaper(t *testing.T) {
 func TestAVoidedCase(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
-	f.move(receipt.Number, "binh", engine.Void, input{"reason": "Bấm hai lần"})
+	f.transition(receipt.Number, "binh", engine.Void, input{"reason": "Bấm hai lần"})
 	f.visit("").scan(receipt).expect(http.StatusOK, "Đang giải quyết").expectNone("Bấm hai lần")
 
-	f.move(receipt.Number, "an", engine.Confirm, nil)
+	f.transition(receipt.Number, "an", engine.Confirm, nil)
 	f.visit("").scan(receipt).expect(http.StatusOK, "nhập nhầm").expectNone("Bấm hai lần")
 }
 
@@ -232,7 +232,7 @@ states:
     owner: signer
     duty: Khảo sát | Survey
     within: 2 working days
-    moves:
+    transitions:
       ask: {title: Yêu cầu bổ sung | Ask for papers, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       agree: {title: Đồng ý | Agree, to: done}
       stop: {title: Thôi | Stop, by: parent, to: stopped}
@@ -241,7 +241,7 @@ states:
     waits_for: applicant
     duty: Chờ bổ sung | Wait for papers
     within: 30 days
-    moves:
+    transitions:
       bring: {title: Bổ sung giấy tờ | Send the documents, by: [applicant, signer], needs: [exits], to: survey}
       stop: {by: parent, to: stopped}
   done: {title: Đồng ý | Agreed, outcome: done}
@@ -260,7 +260,7 @@ func newFixtureWithTwoAsks(t *testing.T) (f *fixture, number string) {
     opens:
       first: {procedure: survey, at: signer}
       second: {procedure: survey, at: signer}
-    moves:
+    transitions:
       answered: {title: Đã khảo sát | Surveyed, after: all children, to: sign}
   supplement:
 `).Replace(permit)
@@ -269,10 +269,10 @@ func newFixtureWithTwoAsks(t *testing.T) (f *fixture, number string) {
 	f.load(district, map[string]string{"permit": parent, "survey": survey})
 
 	number = f.receive("Đỗ Minh").Number
-	f.move(number, "an", "consult", nil)
+	f.transition(number, "an", "consult", nil)
 	f.check(f.RunOnce(t.Context()))
-	f.move(number+".1", "chi", "ask", input{"reason": "Chưa rõ lối thoát của tầng một.", "lacks": "exits"})
-	f.move(number+".2", "chi", "ask", input{"reason": "Chưa rõ lối thoát của tầng hai.", "lacks": "exits"})
+	f.transition(number+".1", "chi", "ask", input{"reason": "Chưa rõ lối thoát của tầng một.", "lacks": "exits"})
+	f.transition(number+".2", "chi", "ask", input{"reason": "Chưa rõ lối thoát của tầng hai.", "lacks": "exits"})
 	return f, number
 }
 

@@ -27,15 +27,15 @@ func (req *request) renderError(err error) {
 	switch {
 	case status >= http.StatusInternalServerError: // the applicant is not at fault, and the operator needs to know
 		req.logFailure(err)
-		page.layout = req.newLayout(req.say("Sorry, something went wrong on our side"), "")
-		page.Advice = req.say("Please try again in a few minutes. It is safe to send a form again.")
+		page.layout = req.newLayout(req.tr("Sorry, something went wrong on our side"), "")
+		page.Advice = req.tr("Please try again in a few minutes. It is safe to send a form again.")
 		page.Reference = web.RequestOf(req.ctx()).ID
 	case errors.Is(err, errs.ErrNotFound):
-		page.layout = req.newLayout(req.say("We cannot find this page"), "")
-		page.Advice = req.say("The address may be mistyped, or the page may no longer exist.")
+		page.layout = req.newLayout(req.tr("We cannot find this page"), "")
+		page.Advice = req.tr("The address may be mistyped, or the page may no longer exist.")
 	default: // a denial or a refusal, for example
-		page.layout = req.newLayout(req.say("This cannot be done online"), "")
-		page.Advice = req.say("Please ask at the one-stop desk.")
+		page.layout = req.newLayout(req.tr("This cannot be done online"), "")
+		page.Advice = req.tr("Please ask at the one-stop desk.")
 	}
 
 	// If the template fails, nothing has been sent yet, so the title can still go out as plain text.
@@ -55,7 +55,7 @@ func (req *request) logFailure(err error) {
 func (req *request) explain(err error) string {
 	if _, status := web.Classify(err); status >= http.StatusInternalServerError {
 		req.logFailure(err)
-		return req.say("Something went wrong on our side. Please try again in a few minutes.")
+		return req.tr("Something went wrong on our side. Please try again in a few minutes.")
 	}
 
 	// The text of a refusal would also name its event and the allowed ones, which are meant for programs.

@@ -39,7 +39,7 @@ data:
   begins: {type: date, title: Ngày khởi công | First day of work}
   promised: {type: date, title: Ngày hẹn lại | New date}
   fee_due: {type: money, title: Lệ phí phải nộp | Fee due}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Xây dựng 2014], within: 5 working days, starts: [examine], paused_in: [supplement], stops: [collect, refused]}
 open: {title: Nộp | File, by: [applicant, desk], needs: [owner, work, floors, "area?", "begins?", request, "drawing?"], issues: receipt, to: examine}
 everywhere:
@@ -49,7 +49,7 @@ states:
     owner: desk
     duty: Kiểm tra | Check it
     within: 2 working days
-    moves:
+    transitions:
       ask: {title: Yêu cầu bổ sung | Ask for papers, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       apologise: {title: Xin lỗi | Apologise, needs: [reason, promised], at_most: 1, issues: apology}
       charge: {title: Tính lệ phí | Charge the fee, needs: [fee_due], to: payment}
@@ -60,7 +60,7 @@ states:
     waits_for: applicant
     duty: Chờ bổ sung | Wait for papers
     within: 30 days
-    moves:
+    transitions:
       bring: {title: Bổ sung giấy tờ | Send the documents, by: [applicant, desk], needs: ["drawing?"], to: examine}
   payment:
     owner: desk
@@ -68,20 +68,20 @@ states:
     duty: Nộp lệ phí | Pay the fee
     task: payment
     within: 30 days
-    moves:
+    transitions:
       paid: {title: Đã nộp | Paid, by: [program, desk], to: sign}
   sign:
     owner: signer
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, needs: [signed], issues: result, to: collect}
   collect:
     owner: desk
     waits_for: applicant
     duty: Trả giấy phép | Hand the permit over
     within: Đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give: {title: Trả kết quả | Hand over, to: done}
   done: {title: Đã cấp | Issued, outcome: done}
   refused: {title: Đã từ chối | Refused, outcome: refused}
@@ -214,7 +214,7 @@ func (f *fixture) receiptOf(number string) view.ReceiptCode {
 	return receipt
 }
 
-func (f *fixture) move(number, officer, event string, values input) {
+func (f *fixture) transition(number, officer, event string, values input) {
 	f.t.Helper()
 	_, err := f.Operator().Do(f.t.Context(), number, engine.Command{Event: event, Actor: officer, Input: values})
 	f.check(err)
@@ -222,14 +222,14 @@ func (f *fixture) move(number, officer, event string, values input) {
 
 func (f *fixture) askForDrawing(number string) {
 	f.t.Helper()
-	f.move(number, "an", "ask", input{"reason": "Ảnh bản vẽ bị mờ, không đọc được kích thước.", "lacks": "drawing"})
+	f.transition(number, "an", "ask", input{"reason": "Ảnh bản vẽ bị mờ, không đọc được kích thước.", "lacks": "drawing"})
 }
 
 // grant issues the result of a case that is being examined, as a file with this content.
 func (f *fixture) grant(number, content string) {
 	f.t.Helper()
-	f.move(number, "an", "submit", nil)
-	f.move(number, "chi", "sign", input{"signed": f.upload(content)})
+	f.transition(number, "an", "submit", nil)
+	f.transition(number, "chi", "sign", input{"signed": f.upload(content)})
 }
 
 func (f *fixture) upload(content string) string {

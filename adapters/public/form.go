@@ -123,5 +123,5 @@ func (req *request) show(input *control, value string) string {
 	if !ok { // an old browser lets people type anything
 		return value
 	}
-	return strings.TrimSpace(timeOfDay + " " + req.say("day_and_year::%s %d", timetext.ShortDate(date), date.Year()))
+	return strings.TrimSpace(timeOfDay + " " + req.tr("day_and_year::%s %d", timetext.ShortDate(date), date.Year()))
 }

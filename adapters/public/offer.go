@@ -46,7 +46,7 @@ func (req *request) showHome() error {
 
 	query := req.r.URL.Query()
 	page := offersPage{
-		layout:          req.newLayout(req.say("Public services"), ""),
+		layout:          req.newLayout(req.tr("Public services"), ""),
 		IsHome:          true,
 		HasSignInFailed: query.Get("sign-in") == "failed",
 		CanSignIn:       slices.ContainsFunc(districts, req.isApplyingOn),

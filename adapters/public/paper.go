@@ -60,5 +60,5 @@ func (req *request) showSlip(own *ownCase, issued applicant.Paper) error {
 }
 
 func (req *request) backToCase(own *ownCase) link {
-	return link{req.say("for_applicant::Case %s", own.Number), caseURL(own.Number)}
+	return link{req.tr("for_applicant::Case %s", own.Number), caseURL(own.Number)}
 }

@@ -125,7 +125,7 @@ func (req *request) renderRefusedReceipt(given receipt, err error) error {
 }
 
 func (req *request) renderLookup(status int, given receipt, problem string) error {
-	title := req.say("page_title::Where is my case?")
+	title := req.tr("page_title::Where is my case?")
 	page := lookupPage{layout: req.newLayout(title, ""), Receipt: given, Problem: problem}
 	if req.Login != nil && !req.isSignedIn {
 		page.SignInURL = signInURL("/public/cases")
@@ -148,7 +148,7 @@ func (s *server) handleCase(handler func(*request, *ownCase) error) http.Handler
 		number := req.r.PathValue("case")
 		own, err := req.openCase(number)
 		if errors.Is(err, errs.ErrNotFound) {
-			problem := req.say("To see this case, enter the code on its receipt.")
+			problem := req.tr("To see this case, enter the code on its receipt.")
 			return req.renderLookup(web.Status(web.CodeNotFound), receipt{Number: number}, problem)
 		}
 		if isRefusedReceipt(err) {

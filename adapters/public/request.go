@@ -37,7 +37,7 @@ func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 
 func (req *request) ctx() context.Context { return req.r.Context() }
 
-func (req *request) say(msg i18n.Msg, args ...any) string { return msg.In(req.lang, args...) }
+func (req *request) tr(msg i18n.Msg, args ...any) string { return msg.In(req.lang, args...) }
 
 // render responds with a page. Nothing is sent if the template fails.
 func (req *request) render(status int, name string, model any) error {

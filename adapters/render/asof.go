@@ -15,13 +15,13 @@ func asOfText(a view.AsOf, lang i18n.Lang) string {
 	for _, position := range a.Positions {
 		total += position
 	}
-	logs := p.Say("log up to entry %d", total)
+	logs := p.Tr("log up to entry %d", total)
 	if n := len(a.Positions); n != 1 {
-		logs = p.Say("logs of %d districts, %d entries", n, total)
+		logs = p.Tr("logs of %d districts, %d entries", n, total)
 	}
-	p.Line("%s %s (%s)", p.Say("As of"), formatAsOf(a.At, a.Zone), logs)
+	p.Line("%s %s (%s)", p.Tr("As of"), formatAsOf(a.At, a.Zone), logs)
 	if a.ForAudit {
-		p.Line("%s", p.Say("Audit copy: personal values, reasons, notes and documents are left out."))
+		p.Line("%s", p.Tr("Audit copy: personal values, reasons, notes and documents are left out."))
 	}
 	return p.String()
 }

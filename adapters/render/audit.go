@@ -27,18 +27,18 @@ func auditText(audit auditview.Audit, lang i18n.Lang) string {
 	}
 
 	if !audit.IsUnverified {
-		p.Line("%s: %s.", p.Say("Checked"), strings.Join(p.auditTotals(audit), ", "))
+		p.Line("%s: %s.", p.Tr("Checked"), strings.Join(p.auditTotals(audit), ", "))
 	}
 	p.auditDates(&audit)
 	p.auditFigures(audit.Figures)
-	p.auditFirstPromises(&audit, len(audit.Figures))
+	p.auditOriginalDues(&audit, len(audit.Figures))
 	if !audit.IsUnverified { // a failed audit may not have hashed every log
-		p.Line("%s: %s", p.Say("Fingerprint"), ShortFingerprint(audit.Fingerprint))
+		p.Line("%s: %s", p.Tr("Fingerprint"), ShortFingerprint(audit.Fingerprint))
 	}
 
 	p.firstMissingAttachment(&audit)
 	for i, found := range audit.Findings {
-		heading := textIf(i == 0, p.Say("To be explained:\n"))
+		heading := textIf(i == 0, p.Tr("To be explained:\n"))
 		p.Line("%s  %s: %s", heading, found.District, found.Message.In(lang))
 		if len(found.Cases) > casesPerLine { // a message may name only the first few
 			for numbers := range slices.Chunk(found.Cases, casesPerLine) {
@@ -61,17 +61,17 @@ func (p *Printer) auditVerdict(audit *auditview.Audit) {
 	p.Line("%s", audit.Verdict.In(p.Lang))
 	// The verdict names a case by its number if it has one, so the id that finds its rows in the database is added.
 	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && discrepancy.Number != "" {
-		p.Line("  %s", p.Say("internal id: %s", discrepancy.Case))
+		p.Line("  %s", p.Tr("internal id: %s", discrepancy.Case))
 	}
 	if audit.IsUnverified {
-		p.Line("%s", p.Say("UNVERIFIED: the audit has failed, so nothing below is proved. Cases counted: %d; omitted: %d.",
+		p.Line("%s", p.Tr("UNVERIFIED: the audit has failed, so nothing below is proved. Cases counted: %d; omitted: %d.",
 			audit.Cases, audit.Omitted))
 	}
 }
 
 func (p *Printer) firstMissingAttachment(audit *auditview.Audit) {
 	if missing := audit.FirstMissingAttachment; missing != nil {
-		p.Line("%s", p.Say("First document without a file: case %s, entry %d: %s",
+		p.Line("%s", p.Tr("First document without a file: case %s, entry %d: %s",
 			missing.Number, missing.Seq, missing.Message.In(p.Lang)))
 	}
 }
@@ -83,16 +83,16 @@ func (p *Printer) auditDates(audit *auditview.Audit) {
 	}
 
 	asOf := view.FormatTime(audit.AsOf, audit.Zone)
-	if audit.Sealed.IsZero() {
-		p.Line("%s", p.Say("Counted as of %s.", asOf))
+	if audit.Checkpointed.IsZero() {
+		p.Line("%s", p.Tr("Counted as of %s.", asOf))
 		return
 	}
 
 	dated := view.FormatTime(audit.Dated, audit.Zone)
-	sealed := view.FormatTime(audit.Sealed, audit.Zone)
-	p.Line("%s", p.Say("Counted as of %s. The database is dated %s, and the newest seal was received on %s.", asOf, dated, sealed))
-	if len(audit.Figures) > 1 && audit.Sealed.After(audit.Dated) {
-		p.Line("%s", p.Say("A seal advances the time only for its own district."))
+	checkpointed := view.FormatTime(audit.Checkpointed, audit.Zone)
+	p.Line("%s", p.Tr("Counted as of %s. The database is dated %s, and the newest seal was received on %s.", asOf, dated, checkpointed))
+	if len(audit.Figures) > 1 && audit.Checkpointed.After(audit.Dated) {
+		p.Line("%s", p.Tr("A seal advances the time only for its own district."))
 	}
 }
 
@@ -104,7 +104,7 @@ func (p *Printer) auditFigures(districts []auditview.AuditFigures) {
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 
 	if len(shown) > 1 {
-		sum := auditview.AuditFigures{District: p.Say("in all")}
+		sum := auditview.AuditFigures{District: p.Tr("in all")}
 		for _, f := range shown {
 			sum.Cases += f.Cases
 			sum.Open += f.Open
@@ -117,18 +117,18 @@ func (p *Printer) auditFigures(districts []auditview.AuditFigures) {
 	}
 
 	for i, f := range shown {
-		heading := textIf(i == 0, p.Say("Figures recomputed from the journals:\n"))
-		p.Line("%s", p.Say("%s  %s: %s, %d open; %d of %d on time; %d overdue or step late and %d in a loop",
+		heading := textIf(i == 0, p.Tr("Figures recomputed from the journals:\n"))
+		p.Line("%s", p.Tr("%s  %s: %s, %d open; %d of %d on time; %d overdue or step late and %d in a loop",
 			heading, f.District, p.Cases(int(f.Cases)), f.Open, f.OnTime, f.Due, f.Overdue, f.InLoop))
 	}
 }
 
 // auditTotals counts what was audited, and what was not available to check.
 func (p *Printer) auditTotals(v auditview.Audit) []string {
-	totals := []string{p.Cases(int(v.Cases)), p.Say("%d {entry|entries}", int(v.Entries))}
+	totals := []string{p.Cases(int(v.Cases)), p.Tr("%d {entry|entries}", int(v.Entries))}
 	add := func(n int64, msg i18n.Msg) {
 		if n > 0 {
-			totals = append(totals, p.Say(msg, n))
+			totals = append(totals, p.Tr(msg, n))
 		}
 	}
 	add(v.MissingAttachments, "%d {document|documents} with no file here")
@@ -151,6 +151,6 @@ func ShortFingerprint(fingerprint string) string {
 // exportText returns one line.
 func exportText(e Export, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	p.Line("%s: %s, %s", e.File, p.Cases(e.Cases), p.Say("%d {event|events}", e.Events))
+	p.Line("%s: %s, %s", e.File, p.Cases(e.Cases), p.Tr("%d {event|events}", e.Events))
 	return p.String()
 }

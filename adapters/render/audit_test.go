@@ -28,7 +28,7 @@ func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
 func TestTheAuditShowsTheDistrictsWithMostToExplainFirst(t *testing.T) {
 	audit := auditview.Audit{Figures: make([]auditview.AuditFigures, 6), Passed: auditview.Passed{BuckPassing: 3, Explained: 1}}
 	audit.Figures = append(audit.Figures,
-		auditview.AuditFigures{District: "slow", FirstPromises: map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseLate: 1}},
+		auditview.AuditFigures{District: "slow", OriginalDues: map[casefile.OriginalDueStatus]int64{casefile.OriginalDueLate: 1}},
 		auditview.AuditFigures{District: "passer", BuckPassing: 2, Explained: 1})
 
 	text := AuditSummary{Audit: audit}.Text(i18n.EN)
@@ -46,11 +46,11 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	audit := auditview.Audit{Passed: auditview.Passed{BuckPassing: 30}}
 	for i := range int64(30) {
 		name := fmt.Sprint("w", i)
-		promises := map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseKept: 2, casefile.FirstPromiseUnconfirmed: i + 1}
-		audit.Figures = append(audit.Figures, auditview.AuditFigures{District: name, FirstPromises: promises, BuckPassing: 1})
+		promises := map[casefile.OriginalDueStatus]int64{casefile.OriginalDueKept: 2, casefile.OriginalDueUnconfirmed: i + 1}
+		audit.Figures = append(audit.Figures, auditview.AuditFigures{District: name, OriginalDues: promises, BuckPassing: 1})
 		audit.Findings = append(audit.Findings,
 			auditview.AuditFinding{Check: auditview.Check(fmt.Sprint("check", i%20)), District: name, Message: i18n.Verbatim("it")},
-			auditview.AuditFinding{Check: auditview.CheckFirstPromise, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
+			auditview.AuditFinding{Check: auditview.CheckOriginalDue, Count: i + 1, Cases: strings.Fields("a b c d e f g")})
 	}
 
 	text := AuditSummary{Audit: audit, DetailsOption: "--details"}.Text(i18n.EN)
@@ -78,10 +78,10 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 }
 
 func TestTheSummarySaysWhyItsSampleExceedsItsTable(t *testing.T) {
-	promises := map[casefile.FirstPromiseStatus]int64{casefile.FirstPromiseUnconfirmed: 18}
+	promises := map[casefile.OriginalDueStatus]int64{casefile.OriginalDueUnconfirmed: 18}
 	audit := auditview.Audit{
-		Figures:  []auditview.AuditFigures{{District: "ward", FirstPromises: promises}},
-		Findings: []auditview.AuditFinding{{Check: auditview.CheckFirstPromise, Count: 23}},
+		Figures:  []auditview.AuditFigures{{District: "ward", OriginalDues: promises}},
+		Findings: []auditview.AuditFinding{{Check: auditview.CheckOriginalDue, Count: 23}},
 	}
 
 	const want = "23 cases rest on the office's word; the table counts 18, the others being confidential or counted in"

@@ -35,14 +35,14 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 // totalSheet returns the first sheet: the totals, and notes on how they are counted.
 func (p *Printer) totalSheet(city *report.City) sheet {
 	sum := city.Total()
-	totals := sheet{name: p.Say("Totals"), bold: map[int]bool{1: true}}
+	totals := sheet{name: p.Tr("Totals"), bold: map[int]bool{1: true}}
 	totals.rows = [][]any{
 		p.countsHeading(p.cityScope(city) + ", " + city.Period.Title().In(p.Lang)),
-		countsRow(p.Say("Total"), &sum),
+		countsRow(p.Tr("Total"), &sum),
 		nil,
-		{p.Say("Step late"), sum.StepLate},
-		{p.Say("In a loop"), sum.Circulating},
-		{p.Say("As of ") + view.FormatTime(city.Until, city.Zone)},
+		{p.Tr("Step late"), sum.StepLate},
+		{p.Tr("In a loop"), sum.Looping},
+		{p.Tr("As of ") + view.FormatTime(city.Until, city.Zone)},
 		nil,
 	}
 
@@ -68,8 +68,8 @@ var periodicColumns = []struct {
 }{
 	{i18n.T("Carried over"), func(r *report.CaseRow) bool { return r.IsCarriedOver }},
 	{i18n.T("in_period::Received"), func(r *report.CaseRow) bool { return r.IsNew }},
-	{i18n.T("Settled"), func(r *report.CaseRow) bool { return r.IsSettled }},
-	{i18n.T("On time"), func(r *report.CaseRow) bool { return r.IsSettled && !r.IsLate }},
+	{i18n.T("Settled"), func(r *report.CaseRow) bool { return r.IsResolved }},
+	{i18n.T("On time"), func(r *report.CaseRow) bool { return r.IsResolved && !r.IsLate }},
 	{i18n.T("prescribed::Late"), func(r *report.CaseRow) bool { return r.IsLate }},
 	{i18n.T("Ended otherwise"), func(r *report.CaseRow) bool { return r.IsDropped }},
 	{i18n.T("Remaining"), func(r *report.CaseRow) bool { return r.IsRemaining }},
@@ -79,11 +79,11 @@ var periodicColumns = []struct {
 
 // periodicSheet counts the cases in all, by field, and by procedure. A field is a sector of administration.
 func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
-	heading := []any{p.Say("Field"), p.Say("Procedure")}
+	heading := []any{p.Tr("Field"), p.Tr("Procedure")}
 	for _, column := range periodicColumns {
 		heading = append(heading, column.title.In(p.Lang))
 	}
-	result := sheet{name: p.Say("Periodic report"), rows: [][]any{heading}, bold: map[int]bool{}}
+	result := sheet{name: p.Tr("Periodic report"), rows: [][]any{heading}, bold: map[int]bool{}}
 
 	// addLine appends a line of zeros to the sheet, and returns the cells of its figures for counting in place.
 	addLine := func(field, procedure string) (figures []any) {
@@ -106,13 +106,13 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 		)
 	})
 
-	total := addLine(p.Say("Total"), "")
+	total := addLine(p.Tr("Total"), "")
 	var ofField, ofProcedure []any
 	for i := range cases {
 		c := &cases[i]
 		isNextField := i == 0 || i18n.Fold(c.Field) != i18n.Fold(cases[i-1].Field)
 		if isNextField {
-			ofField = addLine(cmp.Or(c.Field, p.Say("No field given")), "")
+			ofField = addLine(cmp.Or(c.Field, p.Tr("No field given")), "")
 		}
 		// A new field begins a new line even if the procedure's name is the same, so that its lines add up to its
 		// subtotal.
@@ -139,8 +139,8 @@ func countPeriodic(c *report.CaseRow, figures []any) {
 // caseSheet has a row for each case, with a 1 under each figure of the periodic report that counts it.
 func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 	heading := []any{
-		p.Say("Number"), p.Say("Field"), p.Say("Procedure"), p.Say("Unit"), p.Say("Status"),
-		p.Say("Received on"), p.Say("Due on"), p.Say("Decided on"), p.Say("Handed over on"),
+		p.Tr("Number"), p.Tr("Field"), p.Tr("Procedure"), p.Tr("Unit"), p.Tr("Status"),
+		p.Tr("Received on"), p.Tr("Due on"), p.Tr("Decided on"), p.Tr("Handed over on"),
 	}
 	for _, column := range periodicColumns {
 		heading = append(heading, column.title.In(p.Lang))
@@ -160,5 +160,5 @@ func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 		}
 		rows = append(rows, row)
 	}
-	return sheet{name: p.Say("Cases"), rows: rows}
+	return sheet{name: p.Tr("Cases"), rows: rows}
 }

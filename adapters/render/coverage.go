@@ -24,10 +24,10 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 		p.Line("%s", p.vacancyLine(vacancy))
 	}
 	if len(coverage.Vacancies) > 0 {
-		p.Line("  %s", p.Say("An officer does not count while on leave without a substitute, or for approving their own work."))
+		p.Line("  %s", p.Tr("An officer does not count while on leave without a substitute, or for approving their own work."))
 	}
 	for _, class := range slices.Sorted(maps.Keys(coverage.Classes)) {
-		p.Line("%s: %s", p.Say("Class «%s»", class), places(coverage.Classes[class]))
+		p.Line("%s: %s", p.Tr("Class «%s»", class), places(coverage.Classes[class]))
 	}
 	return p.String()
 }
@@ -38,27 +38,27 @@ func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 	exceptions := len(coverage.Exceptions)
 	switch {
 	case len(coverage.Titles) == 0:
-		return p.Say("No district is loaded.")
+		return p.Tr("No district is loaded.")
 	case coverage.Wards == 0 && exceptions > 0:
-		return p.Say("No ward is known to follow a province’s standard.")
+		return p.Tr("No ward is known to follow a province’s standard.")
 	case exceptions > 0:
-		return p.Say("%d {exception|exceptions}; %d of %d wards follow the standard exactly.",
+		return p.Tr("%d {exception|exceptions}; %d of %d wards follow the standard exactly.",
 			exceptions, coverage.Identical, coverage.Wards)
 	case coverage.Wards <= 1:
-		return p.Say("%d {procedure is|procedures are} in force, and there are no wards to compare.", coverage.Procedures)
+		return p.Tr("%d {procedure is|procedures are} in force, and there are no wards to compare.", coverage.Procedures)
 	case coverage.Provinces > 1:
-		return p.Say("All %d wards are identical within their provinces.", coverage.Wards)
+		return p.Tr("All %d wards are identical within their provinces.", coverage.Wards)
 	}
-	return p.Say("All %d wards are identical.", coverage.Wards)
+	return p.Tr("All %d wards are identical.", coverage.Wards)
 }
 
 func (p *Printer) vacancyLine(v admin.VacantRole) string {
-	procedures := p.Say("%d {procedure|procedures}", len(v.Procedures))
+	procedures := p.Tr("%d {procedure|procedures}", len(v.Procedures))
 	places := p.places(v.DistrictTitles)
 	// Staff are given the rank, which the title of such a role does not name.
 	if rank, body := procedure.SplitRole(v.Role); body != "" {
-		return p.Say("Nobody is “%s” (the role «%s» in the unit of «%s»), for %s: %s",
+		return p.Tr("Nobody is “%s” (the role «%s» in the unit of «%s»), for %s: %s",
 			v.Title, rank, body, procedures, places)
 	}
-	return p.Say("Nobody is “%s”, for %s: %s", v.Title, procedures, places)
+	return p.Tr("Nobody is “%s”, for %s: %s", v.Title, procedures, places)
 }

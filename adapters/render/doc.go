@@ -5,7 +5,7 @@
 //   - [Text] prints any response in Vietnamese or English, as the command line does. [TextOf] does
 //     the same for a value of unknown type, and [OverviewMessage] shortens an overview for a chat group.
 //   - [Timeline] draws the picture of a case in SVG, and [TimelineFacts] says the same in words.
-//   - [Map] draws the process map of a procedure in SVG, and [MoveTable] lists its moves and conditions.
+//   - [Map] draws the process map of a procedure in SVG, and [TransitionTable] lists its moves and conditions.
 //   - [ReportCSV] and [Workbook] write files for a spreadsheet. A [TextSheet] is a
 //     workbook for a person to correct.
 //   - [QRCode] encodes a link in SVG.

@@ -39,8 +39,8 @@ func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 			own.Lines = p.changeLines(&district)
 		}
 		for _, continued := range district.Continued {
-			count := p.Say("%d {change|changes}", continued.Records)
-			own.Lines = append(own.Lines, p.Say("continues %s: %s", continued.Title, count))
+			count := p.Tr("%d {change|changes}", continued.Records)
+			own.Lines = append(own.Lines, p.Tr("continues %s: %s", continued.Title, count))
 		}
 
 		i := slices.IndexFunc(groups, func(g EffectGroup) bool {
@@ -61,21 +61,21 @@ func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 
 // effectStatus says how much changes in a district, and when.
 func (p *Printer) effectStatus(d *admin.DistrictEffect) string {
-	when := p.Say("in force from now")
+	when := p.Tr("in force from now")
 	if d.On != nil {
-		when = p.Say("in force from %s", d.Zone.FormatDate(*d.On))
+		when = p.Tr("in force from %s", d.Zone.FormatDate(*d.On))
 	}
-	count := p.Say("%d {change|changes}", len(d.Changes))
+	count := p.Tr("%d {change|changes}", len(d.Changes))
 
 	switch {
 	case d.Status == admin.EffectBehind:
-		return p.Say("not reached yet, and will catch up by itself")
+		return p.Tr("not reached yet, and will catch up by itself")
 	case d.Status == admin.EffectUnchanged:
 		return count
 	case d.IsOnlyNamed:
-		return p.Say("also affected, but the details are not available to you")
+		return p.Tr("also affected, but the details are not available to you")
 	case d.IsNew:
-		return p.Say("district::created") + ", " + when
+		return p.Tr("district::created") + ", " + when
 	case len(d.Changes) == 0:
 		return when
 	}
@@ -87,7 +87,7 @@ func (p *Printer) changeLines(d *admin.DistrictEffect) []string {
 	lines := slices.Clone(d.Changes)
 	for _, version := range d.Versions {
 		if version.From == version.To && version.To != 0 {
-			lines = append(lines, p.Say("%s stays on version %d", version.Title, version.To))
+			lines = append(lines, p.Tr("%s stays on version %d", version.Title, version.To))
 		}
 	}
 	return lines
@@ -124,7 +124,7 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	for _, role := range effect.Unbound {
 		if role.IsOffice {
 			lines = append(lines,
-				p.Say("The office «%s» (%s) is not bound, so the desk will record its answers.", role.Title, role.Role))
+				p.Tr("The office «%s» (%s) is not bound, so the desk will record its answers.", role.Title, role.Role))
 		}
 	}
 	return append(lines, p.openCaseLines(effect)...)
@@ -151,9 +151,9 @@ func (p *Printer) openCaseLines(effect admin.Effect) (lines []string) {
 	for _, total := range totals {
 		count := FormatCount(total.OpenCases)
 		if total.To == 0 {
-			lines = append(lines, p.Say("Open cases of %s that must still be finished: %s", total.Title, count))
+			lines = append(lines, p.Tr("Open cases of %s that must still be finished: %s", total.Title, count))
 		} else {
-			lines = append(lines, p.Say("Open cases of %s that keep their version: %s", total.Title, count))
+			lines = append(lines, p.Tr("Open cases of %s that keep their version: %s", total.Title, count))
 		}
 	}
 	return lines
@@ -175,7 +175,7 @@ func effectText(effect admin.Effect, lang i18n.Lang) string {
 		for _, district := range group.Districts {
 			where := textIf(len(group.Districts) > 1, district.Title+": ")
 			for _, warning := range district.Warnings {
-				p.Line("%s", p.Say("  warning: %s", where+warning))
+				p.Line("%s", p.Tr("  warning: %s", where+warning))
 			}
 		}
 	}
@@ -184,7 +184,7 @@ func effectText(effect admin.Effect, lang i18n.Lang) string {
 		p.Line("%s", note)
 	}
 	if effect.IsDryRun {
-		p.Line("%s", p.Say("This was only a check; nothing was recorded."))
+		p.Line("%s", p.Tr("This was only a check; nothing was recorded."))
 	}
 	return p.String()
 }
@@ -201,17 +201,17 @@ func (p *Printer) writeAffectedCases(districts []admin.DistrictEffect, isSummary
 	}
 
 	if open > 0 {
-		p.Line("  %s", p.Say("Open cases that are affected: %s", FormatCount(open)))
+		p.Line("  %s", p.Tr("Open cases that are affected: %s", FormatCount(open)))
 	}
 	if lifted > 0 {
-		p.Line("  %s", p.Say("Time limits that are no longer missed: %s", FormatCount(lifted)))
+		p.Line("  %s", p.Tr("Time limits that are no longer missed: %s", FormatCount(lifted)))
 	}
 	if confidential > 0 { // counted, so that the effect shows without naming the cases
-		p.Line("  %s", p.Say("%d confidential {case is|cases are} no longer late for a time limit.", confidential))
+		p.Line("  %s", p.Tr("%d confidential {case is|cases are} no longer late for a time limit.", confidential))
 	}
 
 	if isSummary && len(lines) > maxCaseLines {
-		lines = append(lines[:maxCaseLines], "  "+p.Say("… the JSON output lists all cases"))
+		lines = append(lines[:maxCaseLines], "  "+p.Tr("… the JSON output lists all cases"))
 	}
 	for _, line := range lines {
 		p.Line("%s", line)
@@ -232,7 +232,7 @@ func countOpenCases(d *admin.DistrictEffect) int {
 // affectedCaseLines says what a change does to each case of a district.
 func (p *Printer) affectedCaseLines(d *admin.DistrictEffect) (lines []string) {
 	for _, c := range d.Reorganised {
-		lines = append(lines, p.Say("  case %s: %s → %s", c.Number, c.From.Label(), c.To.Label()))
+		lines = append(lines, p.Tr("  case %s: %s → %s", c.Number, c.From.Label(), c.To.Label()))
 	}
 
 	// A change that also lifts a missed time limit is left to the next loop, so that it is reported once.
@@ -241,17 +241,17 @@ func (p *Printer) affectedCaseLines(d *admin.DistrictEffect) (lines []string) {
 		switch {
 		case slices.ContainsFunc(d.NoLongerLate, isSame):
 		case d.On != nil:
-			lines = append(lines, p.Say("  case %s will then get a new due date. %s", due.Number, due.Message))
+			lines = append(lines, p.Tr("  case %s will then get a new due date. %s", due.Number, due.Message))
 		default:
-			lines = append(lines, p.Say("  case %s has a new due date. %s", due.Number, due.Message))
+			lines = append(lines, p.Tr("  case %s has a new due date. %s", due.Number, due.Message))
 		}
 	}
 	for _, due := range d.NoLongerLate {
-		lines = append(lines, p.Say("  case %s is no longer late for a time limit. %s", due.Number, due.Message))
+		lines = append(lines, p.Tr("  case %s is no longer late for a time limit. %s", due.Number, due.Message))
 	}
 
 	for _, c := range d.Unattended {
-		lines = append(lines, p.Say("  case %s: %s", c.Number, c.Message))
+		lines = append(lines, p.Tr("  case %s: %s", c.Number, c.Message))
 	}
 	return lines
 }
@@ -267,5 +267,5 @@ func (p *Printer) places(titles []string) string {
 	if len(titles) <= maxPlaces {
 		return strings.Join(titles, ", ")
 	}
-	return fmt.Sprintf("%s (%s, …)", p.Say("%d {district|districts}", len(titles)), strings.Join(titles[:2], ", "))
+	return fmt.Sprintf("%s (%s, …)", p.Tr("%d {district|districts}", len(titles)), strings.Join(titles[:2], ", "))
 }

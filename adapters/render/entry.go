@@ -30,6 +30,6 @@ func (p *Printer) writeReason(e *view.Entry, indent string) {
 		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))
 	}
 	if e.Erased {
-		p.Line("%s%s", indent, p.Say("(text erased)"))
+		p.Line("%s%s", indent, p.Tr("(text erased)"))
 	}
 }

@@ -30,9 +30,9 @@ func approvalText(v admin.Approval, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	switch {
 	case len(v.Epochs) == 0:
-		p.Line("%s", p.Say("Nothing awaits approval."))
+		p.Line("%s", p.Tr("Nothing awaits approval."))
 	case v.IsDone:
-		p.Line("%s %s", p.Say("Approved."), v.Effects().In(lang))
+		p.Line("%s %s", p.Tr("Approved."), v.Effects().In(lang))
 	default:
 		p.Line("%s", i18n.Join(v.Precautions(), " ").In(lang))
 		p.Line("%s", v.Effects().In(lang))

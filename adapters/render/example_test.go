@@ -17,7 +17,7 @@ func ExampleText() {
 		DistrictTitle:   "Borough",
 		Title:           "Permit",
 		StateTitle:      "Validation",
-		Holder:          &view.Holder{UnitTitle: "Front desk", OfficerName: "Alice"},
+		Assignee:        &view.Assignee{UnitTitle: "Front desk", OfficerName: "Alice"},
 		EarliestDueText: "04/03/2026 17:00",
 		AnyOverdue:      true,
 	}
@@ -32,9 +32,9 @@ func ExampleText() {
 func ExamplePrinter_Table() {
 	p := render.NewPrinter(i18n.EN)
 	headings := []string{
-		p.Say("%s", i18n.Text{VI: "đơn vị", EN: "unit"}),
-		p.Say("%s", i18n.Text{VI: "quá hạn", EN: "late"}),
-		p.Say("%s", i18n.Text{VI: "đúng hạn", EN: "on time"}),
+		p.Tr("%s", i18n.Text{VI: "đơn vị", EN: "unit"}),
+		p.Tr("%s", i18n.Text{VI: "quá hạn", EN: "late"}),
+		p.Tr("%s", i18n.Text{VI: "đúng hạn", EN: "on time"}),
 	}
 	rows := render.Table{headings}
 	rows.Row("Front desk", render.FormatCount(0), p.Percent(40, 40))

@@ -11,12 +11,12 @@ import (
 
 // writeItem writes what follows the gravest finding of an item: the other findings, the answers,
 // and whose answer is awaited.
-func (p *Printer) writeItem(item *view.Item, indent string, at calendar.Zone) {
+func (p *Printer) writeItem(item *view.FindingGroup, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
-		p.Line("%s%s %s", indent, p.Say("related findings:"), strings.Join(item.Also, "; "))
+		p.Line("%s%s %s", indent, p.Tr("related findings:"), strings.Join(item.Also, "; "))
 	}
 	for _, message := range item.Further {
-		p.Line("%s%s %s", indent, p.Say("besides:"), message)
+		p.Line("%s%s %s", indent, p.Tr("besides:"), message)
 	}
 	p.writeAnswers(item.Answers, item.Respondents, indent, at)
 }
@@ -28,11 +28,11 @@ func (p *Printer) writeAnswers(answers []view.Entry, awaited []string, indent st
 		p.Line("%s%s, %s", indent, e.By, view.FormatTime(e.At, at))
 		p.writeReason(e, indent)
 		if r := e.Review; r != nil {
-			p.Line("%s", p.Say("%saccepted by %s", indent, r.By))
+			p.Line("%s", p.Tr("%saccepted by %s", indent, r.By))
 		}
 	}
 	if len(awaited) > 0 {
-		p.Line("%s%s %s", indent, p.Say("not yet explained by:"), strings.Join(awaited, "; "))
+		p.Line("%s%s %s", indent, p.Tr("not yet explained by:"), strings.Join(awaited, "; "))
 	}
 }
 

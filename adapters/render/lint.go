@@ -9,11 +9,11 @@ import (
 func lintText(l admin.Lint, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	for _, f := range l.Files {
-		for _, x := range f.Faults {
+		for _, x := range f.Diagnostics {
 			p.Line("%s", x.In(lang))
 		}
 	}
-	p.Line("%s, %s, %s", p.Say("%d {file|files}", len(l.Files)), p.Say("%d {error|errors}", l.Errors),
-		p.Say("%d {warning|warnings}", l.Warnings))
+	p.Line("%s, %s, %s", p.Tr("%d {file|files}", len(l.Files)), p.Tr("%d {error|errors}", l.Errors),
+		p.Tr("%d {warning|warnings}", l.Warnings))
 	return p.String()
 }

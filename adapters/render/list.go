@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,9 +17,9 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	var rows [][]string
 	switch {
 	case len(l.Cases) == 0 && l.IsWorklist:
-		return p.String() + p.Say("There is nothing to do.\n")
+		return p.String() + p.Tr("There is nothing to do.\n")
 	case len(l.Cases) == 0:
-		return p.String() + p.Say("There are no cases.\n")
+		return p.String() + p.Tr("There are no cases.\n")
 	case l.IsWorklist: // one officer's work, for which the duty and the deadline matter more than the holder
 		rows = p.taskRows(l.Cases)
 	default:
@@ -27,13 +27,13 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	}
 	p.Table("", len(rows[0]), rows...)
 	for i := range l.Cases {
-		p.writeDoubt(l.Cases[i].Number, l.Cases[i].Doubt)
+		p.writeCaveat(l.Cases[i].Number, l.Cases[i].Caveat)
 	}
 	if l.Sample != nil { // the cases are a sample, and the note says how it was drawn
 		p.Line("%s", l.Sample.Message().In(lang))
 	}
 	if l.Next != nil {
-		p.Line("%s", p.Say("More results after %q", *l.Next))
+		p.Line("%s", p.Tr("More results after %q", *l.Next))
 	}
 	return p.String()
 }
@@ -41,20 +41,20 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 // caseRows returns a heading and a row for each case. Applicants get a column only if some case names one.
 func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	heading := []string{
-		p.Say("CASE"), p.Say("DISTRICT"), p.Say("PROCEDURE"),
-		p.Say("STATE"), p.Say("HOLDER"), p.Say("DUE"),
+		p.Tr("CASE"), p.Tr("DISTRICT"), p.Tr("PROCEDURE"),
+		p.Tr("STATE"), p.Tr("HOLDER"), p.Tr("DUE"),
 	}
 	hasApplicants := slices.ContainsFunc(list, func(c view.ListedCase) bool { return c.Applicant != "" })
 	if hasApplicants {
-		heading = slices.Insert(heading, 1, p.Say("APPLICANT"))
+		heading = slices.Insert(heading, 1, p.Tr("APPLICANT"))
 	}
 
 	rows := [][]string{heading}
 	for i := range list {
 		c := &list[i].Case
 		state := truncate(c.StateTitle, 40)
-		holder := p.holderCell(c) + p.absenceNote(c)
-		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, holder, p.dueCell(c)}
+		assignee := p.assigneeCell(c) + p.absenceNote(c)
+		row := []string{c.Number, c.DistrictTitle, procedureCell(c), state, assignee, p.dueCell(c)}
 		if hasApplicants {
 			row = slices.Insert(row, 1, list[i].Applicant)
 		}
@@ -71,7 +71,7 @@ func procedureCell(c *view.Case) string {
 // taskRows returns the rows of a work list. The cases that have returned to colleagues come last.
 func (p *Printer) taskRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
-		p.Say("DUE"), p.Say("CASE"), p.Say("PROCEDURE"), p.Say("DUTY"), p.Say("WHY"),
+		p.Tr("DUE"), p.Tr("CASE"), p.Tr("PROCEDURE"), p.Tr("DUTY"), p.Tr("WHY"),
 	}}
 	var returned [][]string
 	for i := range list {
@@ -93,10 +93,10 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 		parts = append(parts, p.whyListed(c))
 	}
 	if c.Confirms {
-		parts = append(parts, p.Say("a correction needs confirmation"))
+		parts = append(parts, p.Tr("a correction needs confirmation"))
 	}
-	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == casefile.Asked }) {
-		parts = append(parts, p.Say("a leader has returned the answer"))
+	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == journal.Asked }) {
+		parts = append(parts, p.Tr("a leader has returned the answer"))
 	}
 	for _, x := range c.Prompts {
 		parts = append(parts, x.Message)
@@ -108,22 +108,22 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 func (p *Printer) whyListed(c *view.ListedCase) string {
 	switch deref(c.Why) {
 	case view.WhyHeld:
-		return p.Say("yours")
+		return p.Tr("yours")
 	case view.WhyUnclaimed:
-		return p.Say("not claimed")
+		return p.Tr("not claimed")
 	case view.WhyReturned: // a colleague has the case without a lock
-		return p.Say("with %s; you may take it over", c.Holder.OfficerLabel())
+		return p.Tr("with %s; you may take it over", c.Assignee.OfficerLabel())
 	case view.WhyWaiting:
-		return p.Say("waiting on others")
+		return p.Tr("waiting on others")
 	case view.WhyVacant:
-		if c.Holder.LacksReader { // officers have the role, but none who is available may see the case
-			return p.Say("vacant: admit a reader who can claim it")
+		if c.Assignee.LacksReader { // officers have the role, but none who is available may see the case
+			return p.Tr("vacant: admit a reader who can claim it")
 		}
-		return p.Say("vacant: an administrator must add an officer")
+		return p.Tr("vacant: an administrator must add an officer")
 	case view.WhyAbsent: // the reader leads the unit, and the case's officer is away without a substitute
-		return c.Holder.OfficerLabel() + p.absenceNote(&c.Case)
+		return c.Assignee.OfficerLabel() + p.absenceNote(&c.Case)
 	}
 	// That leaves WhySubstitute: the case belongs to an officer for whom the reader stands in. The caller handles
 	// WhyAsked.
-	return p.Say("for ") + c.ForName
+	return p.Tr("for ") + c.ForName
 }

@@ -151,8 +151,8 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 	// Only an exception has a letter. If the figures count no moves, as on a map without figures, its origin goes
 	// without "0 times".
 	if path.Letter != "" {
-		if entries := s.entries(path); s.hasMoves() {
-			drawn.Entries = s.moved(s.say("%d {time|times}", entries), entries, view.Query{
+		if entries := s.entries(path); s.hasTransitions() {
+			drawn.Entries = s.moved(s.tr("%d {time|times}", entries), entries, view.Query{
 				Report: view.ReportFilter{To: path.Steps[0].Name},
 			})
 		}
@@ -169,10 +169,10 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 // pathAnchor returns the id of the path with a letter.
 func pathAnchor(letter string) string { return "path" + textIf(letter != "", "-"+letter) }
 
-func (s *mapSubject) say(msg i18n.Msg, args ...any) string { return msg.In(s.Lang, args...) }
+func (s *mapSubject) tr(msg i18n.Msg, args ...any) string { return msg.In(s.Lang, args...) }
 
 func (s *mapSubject) duration(seconds int64) string {
-	return accountHours(seconds, s.Lang)
+	return breakdownHours(seconds, s.Lang)
 }
 
 // roleOf returns who does a step: the role or the field that names another office, or else the step's owner.
@@ -197,14 +197,14 @@ func (s *mapSubject) unitTitles(roles []string) string {
 	return strings.Join(slices.Compact(titles), "; ")
 }
 
-// hasMoves reports whether the figures count any move. If not, the lines are drawn without counts.
-func (s *mapSubject) hasMoves() bool { return len(s.Figures.Moves) > 0 }
+// hasTransitions reports whether the figures count any move. If not, the lines are drawn without counts.
+func (s *mapSubject) hasTransitions() bool { return len(s.Figures.Transitions) > 0 }
 
-// countMoves adds up the moves that matches accepts. An opening comes from "".
-func (s *mapSubject) countMoves(matches func(from string, move report.MapMove) bool) (count int) {
-	for _, move := range s.Figures.Moves {
-		if matches(deref(move.From), move) {
-			count += move.Count
+// countTransitions adds up the moves that matches accepts. An opening comes from "".
+func (s *mapSubject) countTransitions(matches func(from string, transition report.MapTransition) bool) (count int) {
+	for _, transition := range s.Figures.Transitions {
+		if matches(deref(transition.From), transition) {
+			count += transition.Count
 		}
 	}
 	return count
@@ -219,33 +219,33 @@ func (s *mapSubject) casesURL(query view.Query) string {
 }
 
 // moved links a text that counts some moves to the cases that made them. The query says which moves.
-func (s *mapSubject) moved(text string, moves int, query view.Query) MapLink {
-	if moves == 0 || s.CasesURL == nil {
+func (s *mapSubject) moved(text string, transitions int, query view.Query) MapLink {
+	if transitions == 0 || s.CasesURL == nil {
 		return MapLink{Text: text}
 	}
 
 	query.Report.MeasuredIn = s.Figures.Period
-	if cases := s.Figures.CasesWithMove(query); cases != moves {
-		text = s.say("%[2]s in %[1]d {case|cases}", cases, text)
+	if cases := s.Figures.CasesWithTransition(query); cases != transitions {
+		text = s.tr("%[2]s in %[1]d {case|cases}", cases, text)
 	}
 	return MapLink{Text: text, URL: s.CasesURL(query)}
 }
 
 // linkCount returns how often a link of a step was taken.
 func (s *mapSubject) linkCount(step procedure.Step, link procedure.Link) int {
-	return s.countMoves(func(from string, move report.MapMove) bool {
-		return from == step.Name && move.To == link.To.Name && move.SendsBack == link.SendsBack
+	return s.countTransitions(func(from string, transition report.MapTransition) bool {
+		return from == step.Name && transition.To == link.To.Name && transition.SendsBack == link.SendsBack
 	})
 }
 
 // entries returns how many cases were opened if path is the main path, or else how often its first step was entered
 // from outside it.
 func (s *mapSubject) entries(path procedure.Path) int {
-	return s.countMoves(func(from string, move report.MapMove) bool {
+	return s.countTransitions(func(from string, transition report.MapTransition) bool {
 		if path.Letter == "" {
 			return from == ""
 		}
-		return move.To == path.Steps[0].Name && !hasStep(path, from)
+		return transition.To == path.Steps[0].Name && !hasStep(path, from)
 	})
 }
 
@@ -255,16 +255,16 @@ func hasStep(path procedure.Path, name string) bool {
 
 // waysInto returns the numbers of the other paths' steps that lead to the first step of an exception, and for each of
 // them the first move that does so.
-func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, moves []*procedure.Move) {
+func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, transitions []*procedure.Transition) {
 	first := exception.Steps[0].State
 	for _, step := range s.paths.Steps() {
 		i := slices.IndexFunc(step.Links, func(link procedure.Link) bool { return link.To == first })
 		if i >= 0 && !hasStep(exception, step.Name) {
 			numbers = append(numbers, step.Number)
-			moves = append(moves, step.Links[i].Move)
+			transitions = append(transitions, step.Links[i].Transition)
 		}
 	}
-	return numbers, moves
+	return numbers, transitions
 }
 
 // pathTitle names the main path after the procedure, and an exception after the move that starts it. A move with
@@ -274,9 +274,9 @@ func (s *mapSubject) pathTitle(path procedure.Path) string {
 		return s.proc.Title.In(s.Lang)
 	}
 
-	_, moves := s.waysInto(path)
-	if len(moves) > 0 && len(moves[0].Branches) == 1 {
-		return moves[0].Title.In(s.Lang)
+	_, transitions := s.waysInto(path)
+	if len(transitions) > 0 && len(transitions[0].Branches) == 1 {
+		return transitions[0].Title.In(s.Lang)
 	}
 	return path.Steps[0].Title.In(s.Lang)
 }
@@ -284,19 +284,19 @@ func (s *mapSubject) pathTitle(path procedure.Path) string {
 // origin says where the cases of a path come from.
 func (s *mapSubject) origin(path procedure.Path) string {
 	switch {
-	case path.Letter == "" && s.hasMoves():
-		return s.say("%d {case|cases}", s.entries(path))
+	case path.Letter == "" && s.hasTransitions():
+		return s.tr("%d {case|cases}", s.entries(path))
 	case path.Letter == "":
 		return s.proc.Open.Title.In(s.Lang)
 	}
 
 	switch numbers, _ := s.waysInto(path); len(numbers) {
 	case 0:
-		return s.say("from the opening")
+		return s.tr("from the opening")
 	case 1:
-		return s.say("from step %s", numbers[0])
+		return s.tr("from step %s", numbers[0])
 	default:
-		return s.say("from steps %s", strings.Join(numbers, ", "))
+		return s.tr("from steps %s", strings.Join(numbers, ", "))
 	}
 }
 
@@ -314,13 +314,13 @@ func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 
 	switch {
 	case queue.Overdue > 0:
-		queue.Text = s.say("map::%d of %d overdue", queue.Overdue, here)
+		queue.Text = s.tr("map::%d of %d overdue", queue.Overdue, here)
 		query.ResultOverdue = true
 	case queue.StepLate > 0:
-		queue.Text = s.say("map::%d of %d step late", queue.StepLate, here)
+		queue.Text = s.tr("map::%d of %d step late", queue.StepLate, here)
 		query.Report.StepLate = true
 	case here > 0:
-		queue.Text = s.say("map::%d here", here)
+		queue.Text = s.tr("map::%d here", here)
 	default:
 		return MapQueue{}
 	}
@@ -338,54 +338,54 @@ func (s *mapSubject) isBottleneck(step procedure.Step) bool {
 func (s *mapSubject) stepNote(step procedure.Step) string {
 	switch {
 	case step.At != "" && len(step.Steps) > 1: // the lane or the card names the office
-		return s.say("%d steps at another office", len(step.Steps))
+		return s.tr("%d steps at another office", len(step.Steps))
 	case step.At != "":
-		return s.say("At another office")
+		return s.tr("At another office")
 	case !step.Agency.IsZero():
-		return s.say("Waits for: %s", step.Agency)
+		return s.tr("Waits for: %s", step.Agency)
 	case step.WaitsFor == procedure.WaitsForApplicant:
-		return s.say("Waits for the applicant")
+		return s.tr("Waits for the applicant")
 	case step.WaitsFor == procedure.WaitsForDate:
-		return s.say("Waits for a date")
+		return s.tr("Waits for a date")
 	case step.WaitsFor == procedure.WaitsForProgram:
-		return s.say("Waits for a program")
+		return s.tr("Waits for a program")
 	case step.WaitsFor != "": // it waits for a child case, or for an agency that the procedure does not name
-		return s.say("Waits for another office")
+		return s.tr("Waits for another office")
 	case step.Name == s.proc.Definition.Decides:
-		return s.say("Decides the case")
+		return s.tr("Decides the case")
 	case len(step.Opens) > 0: // these are child cases, such as requests for opinions; each may have a condition
-		return s.say("May ask %d {office|offices}", len(step.Opens))
+		return s.tr("May ask %d {office|offices}", len(step.Opens))
 	}
 	return ""
 }
 
-// usualAllowance returns the limit of a step that applies unless a condition holds, or "" if it has no limit.
-func (s *mapSubject) usualAllowance(step procedure.Step) string {
+// usualBudget returns the limit of a step that applies unless a condition holds, or "" if it has no limit.
+func (s *mapSubject) usualBudget(step procedure.Step) string {
 	limits := step.Within.Limits
 	if len(limits) == 0 {
 		return ""
 	}
-	return procedure.Allowance{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
+	return procedure.Budget{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
 }
 
-// measuredAllowance says how much working time the measured cases most often had in a step, or returns "" if they had
+// measuredBudget says how much working time the measured cases most often had in a step, or returns "" if they had
 // no allowance. It can exceed the limit, because a limit in days ends with a working day.
-func (s *mapSubject) measuredAllowance(step procedure.Step) string {
+func (s *mapSubject) measuredBudget(step procedure.Step) string {
 	seconds := deref(s.Figures.Step(step.Name).AllowedSeconds)
 	if seconds == 0 {
 		return ""
 	}
-	return s.say("map::allowed %s", s.duration(seconds))
+	return s.tr("map::allowed %s", s.duration(seconds))
 }
 
 // ending names a final state and, if moves are counted, says how often a case has ended in it.
 func (s *mapSubject) ending(state *procedure.State) MapLink {
 	title := state.Title.In(s.Lang)
-	if !s.hasMoves() {
+	if !s.hasTransitions() {
 		return MapLink{Text: title}
 	}
 
-	count := s.countMoves(func(_ string, move report.MapMove) bool { return move.To == state.Name })
+	count := s.countTransitions(func(_ string, transition report.MapTransition) bool { return transition.To == state.Name })
 	link := s.moved(fmt.Sprint(count), count, view.Query{Report: view.ReportFilter{To: state.Name}})
 	link.Text = fmt.Sprintf("%s (%s)", title, link.Text)
 	return link

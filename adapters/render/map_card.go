@@ -32,7 +32,7 @@ type mapCard struct {
 	box
 	lane    int
 	text    label
-	excess  label // stands below text; only the bottleneck has one
+	overrun label // stands below text; only the bottleneck has one
 	figures report.MapStep
 	queue   MapQueue
 }
@@ -50,9 +50,9 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 		wrapEvenly("m-title", step.Title.In(l.Lang), room, maxCardLines),
 		wrap("m-note", l.stepNote(step), room, 3),
 	)
-	card.excess = wrap("m-count m-amber", l.excessText(card), room, 3)
+	card.overrun = wrap("m-count m-amber", l.overrunText(card), room, 3)
 
-	height := card.text.height() + card.excess.height() + card.queueHeight() + 2*cardPadding
+	height := card.text.height() + card.overrun.height() + card.queueHeight() + 2*cardPadding
 	if l.isPhone { // a phone has no room for the column of times, so they go into the card
 		height += l.timesHeight(card, room)
 	}
@@ -146,33 +146,33 @@ func (c mapCard) hasBullet() bool {
 	return c.figures.Measured > 0 && deref(c.figures.AllowedSeconds) > 0
 }
 
-// excessText gives the excess of the bottleneck, and is "" for any other card.
-func (l *pathLayout) excessText(card mapCard) string {
+// overrunText gives the excess of the bottleneck, and is "" for any other card.
+func (l *pathLayout) overrunText(card mapCard) string {
 	if !l.isBottleneck(card.Step) {
 		return ""
 	}
-	return l.say("map::%s of excess", FormatExcess(card.figures.ExcessSeconds, l.Lang))
+	return l.tr("map::%s of excess", FormatOverrun(card.figures.OverrunSeconds, l.Lang))
 }
 
-// excessURL returns the address of the cases behind the excess of the bottleneck. It is "" for any other card, and on
+// overrunURL returns the address of the cases behind the excess of the bottleneck. It is "" for any other card, and on
 // a map without links.
-func (l *pathLayout) excessURL(card mapCard) string {
+func (l *pathLayout) overrunURL(card mapCard) string {
 	if !l.isBottleneck(card.Step) {
 		return ""
 	}
-	return l.casesURL(view.Query{Report: view.ReportFilter{ExcessIn: l.Figures.Period, Step: card.Name}})
+	return l.casesURL(view.Query{Report: view.ReportFilter{OverrunIn: l.Figures.Period, Step: card.Name}})
 }
 
 // limitText names the time limit that the procedure declares for a step.
 func (l *pathLayout) limitText(card mapCard) string {
-	usual := l.usualAllowance(card.Step)
+	usual := l.usualBudget(card.Step)
 	switch {
 	case usual == "" && card.hasBullet(): // the measured cases had an allowance, as those of an older version may
 		return ""
 	case usual == "":
-		return l.say("map::no time limit")
-	case l.isPhone || l.hasMoves():
-		return l.say("map::time limit %s", usual)
+		return l.tr("map::no time limit")
+	case l.isPhone || l.hasTransitions():
+		return l.tr("map::time limit %s", usual)
 	}
 	return usual // the heading of the column says what it is
 }
@@ -180,7 +180,7 @@ func (l *pathLayout) limitText(card mapCard) string {
 // limitLabel stands above the times of a step, or alone if they were not measured.
 func (l *pathLayout) limitLabel(card mapCard, room int) label {
 	class := "m-note"
-	if !l.isPhone && !l.hasMoves() && len(card.Within.Limits) > 0 { // on a bare map, limits are all that the column has
+	if !l.isPhone && !l.hasTransitions() && len(card.Within.Limits) > 0 { // on a bare map, limits are all that the column has
 		class = "m-title"
 	}
 	return wrap(class, l.limitText(card), room, 2)
@@ -219,11 +219,11 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	if d.isPhone { // the wide drawing has the times in a column beside the cards
 		timesHeight = d.timesHeight(card, inner.length())
 	}
-	y := card.y.middle() - (card.text.height()+card.excess.height()+card.queueHeight()+timesHeight)/2
+	y := card.y.middle() - (card.text.height()+card.overrun.height()+card.queueHeight()+timesHeight)/2
 
 	d.writeLines(card.text, inner.start, y, alignStart)
-	excessTop := y + card.text.height()
-	y = excessTop + card.excess.height()
+	overrunTop := y + card.text.height()
+	y = overrunTop + card.overrun.height()
 	queueText := d.drawDots(card, y+labelPadding)
 	if d.isPhone {
 		d.drawTimes(card, inner, y+card.queueHeight())
@@ -232,7 +232,7 @@ func (d *pathDrawing) drawStep(card mapCard) {
 
 	// These texts stand outside the card's element, because they have links of their own. The excess is that of the
 	// period's cases, which may have left the step, and the text of the queue counts the late cases if there are any.
-	d.drawLinked(d.excessURL(card), func() { d.writeLines(card.excess, inner.start, excessTop, alignStart) })
+	d.drawLinked(d.overrunURL(card), func() { d.writeLines(card.overrun, inner.start, overrunTop, alignStart) })
 	d.drawLinked(card.queue.URL, func() { d.writeLines(card.queueLabel(), queueText.X, queueText.Y, alignStart) })
 
 	left := card.x.start - numberOverhang
@@ -247,12 +247,12 @@ func (d *pathDrawing) drawStep(card mapCard) {
 func (d *pathDrawing) describeStep(card mapCard) string {
 	var times string
 	if figures := card.figures; figures.Measured > 0 {
-		times = d.say("map::median %s", d.duration(*figures.MedianSeconds)) + ", " +
-			d.say("map::90%% within %s", d.duration(*figures.P90Seconds))
+		times = d.tr("map::median %s", d.duration(*figures.MedianSeconds)) + ", " +
+			d.tr("map::90%% within %s", d.duration(*figures.P90Seconds))
 	}
 
 	return joinPhrases(". ", card.Number, card.Duty.In(d.Lang), d.roleTitle(roleOf(card.Step)), d.stepNote(card.Step),
-		d.excessText(card), card.queue.Text, times, d.limitText(card), d.measuredAllowance(card.Step))
+		d.overrunText(card), card.queue.Text, times, d.limitText(card), d.measuredBudget(card.Step))
 }
 
 // drawDots draws the cases that are in a step as dots. It returns the top left corner of the text that counts them.
@@ -296,7 +296,7 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 		isOver := card.hasBullet() && seconds > *card.figures.AllowedSeconds
 		value := d.duration(seconds)
 		// The translation decides where the value stands, so the phrase is cut there to give the value its own style.
-		before, after, _ := strings.Cut(d.say(msg, value), value)
+		before, after, _ := strings.Cut(d.tr(msg, value), value)
 		return fmt.Sprintf(`%s<tspan class="m-value%s">%s</tspan>%s`,
 			escape(before), textIf(isOver, " m-amber"), escape(value), escape(after))
 	}
@@ -330,7 +330,7 @@ func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
 	d.line("m-limit", box{x: around(room.middle(), 0), y: band.grow(4)})
 
 	// The allowance is named above its mark, because in Vietnamese it would not fit beside it.
-	name := wrap("m-note", d.measuredAllowance(card.Step), room.length(), 1)
+	name := wrap("m-note", d.measuredBudget(card.Step), room.length(), 1)
 	d.writeLines(name, room.middle(), top, alignMiddle)
 }
 

@@ -106,9 +106,9 @@ func (d *pathDrawing) drawTimesColumn() {
 	d.printf(`<g aria-hidden="true">`)
 
 	// A map without figures, or for a period in which no case moved, shows the limits that the procedure sets.
-	heading := d.say("Time allowed")
-	if d.hasMoves() {
-		heading = d.say("Working time in each step")
+	heading := d.tr("Time allowed")
+	if d.hasTransitions() {
+		heading = d.tr("Working time in each step")
 	}
 	d.writeLines(label{{"m-head", heading}}, room.start, max(0, d.titleHeight-lineHeight)/2, alignStart)
 
@@ -136,7 +136,7 @@ func (d *pathDrawing) drawEntranceAndExit() {
 	measuredURL := ""
 	// The entrance of the main path, which has no letter, says how many cases were measured if moves are counted. That
 	// of an exception only says where its cases come from, and so is no link.
-	if d.path.Letter == "" && d.hasMoves() {
+	if d.path.Letter == "" && d.hasTransitions() {
 		measuredURL = d.casesURL(view.Query{Report: view.ReportFilter{MeasuredIn: d.Figures.Period}})
 	}
 	d.drawLinked(measuredURL, func() { d.writeLines(d.entrance, x, top-d.entrance.height(), alignMiddle) })
@@ -150,7 +150,7 @@ func (d *pathDrawing) drawEntranceAndExit() {
 	bottom := last.y.end + arrowLength
 	count := d.linkCount(last.Step, procedure.Link{To: d.path.Next})
 	d.drawArrow("m-onward", []image.Point{{x, last.y.end}, {x, bottom}}, d.thickness(count))
-	exit := label{{"m-head", d.say("To step %s", d.paths.Number(d.path.Next.Name))}}
+	exit := label{{"m-head", d.tr("To step %s", d.paths.Number(d.path.Next.Name))}}
 	d.writeLines(exit, x, bottom+2, alignMiddle)
 }
 
@@ -158,21 +158,21 @@ func (d *pathDrawing) drawEntranceAndExit() {
 // move can still be told from one that was never made.
 func (d *pathDrawing) thickness(count int) float64 {
 	const thinnest, thickest, uncounted = 1.5, 8.0, 2.5
-	if !d.hasMoves() {
+	if !d.hasTransitions() {
 		return uncounted
 	}
 
 	// count may add up several moves, and so exceed each of them.
 	most := max(count, 1)
-	for _, move := range d.Figures.Moves {
-		most = max(most, move.Count)
+	for _, transition := range d.Figures.Transitions {
+		most = max(most, transition.Count)
 	}
 	return thinnest + (thickest-thinnest)*math.Sqrt(float64(count)/float64(most))
 }
 
 // describeLink names the move of a link and, if moves are counted, says how often it was made.
 func (d *pathDrawing) describeLink(link procedure.Link, count int) string {
-	return link.Move.Title.In(d.Lang) + textIf(d.hasMoves(), ": "+d.say("%d {time|times}", count))
+	return link.Transition.Title.In(d.Lang) + textIf(d.hasTransitions(), ": "+d.tr("%d {time|times}", count))
 }
 
 // drawLine draws a line between two cards. The way on to the next card stands out from returns and other jumps. If
@@ -183,9 +183,9 @@ func (d *pathDrawing) drawLine(line mapLine) {
 	class := "m-onward"
 	thickness := d.thickness(line.count)
 	if !line.isNext {
-		class = cmp.Or(textIf(line.SendsBack, "m-return"), "m-jump") + textIf(d.hasMoves() && line.count == 0, " m-unused")
+		class = cmp.Or(textIf(line.SendsBack, "m-return"), "m-jump") + textIf(d.hasTransitions() && line.count == 0, " m-unused")
 	}
-	if !line.isNext && !d.hasMoves() {
+	if !line.isNext && !d.hasTransitions() {
 		thickness = bareJump
 	}
 
@@ -273,7 +273,7 @@ func distance(a, b image.Point) int { return between(a.X, b.X).length() + betwee
 func (d *pathDrawing) labelReturn(line mapLine) {
 	const reach, titleWidth, maxFromSource = 120, 130, 56
 	// The style of its line already marks a return that nobody made, so it needs no label of 0.
-	isUnused := d.hasMoves() && line.count == 0
+	isUnused := d.hasTransitions() && line.count == 0
 	if !line.SendsBack || isUnused {
 		return
 	}
@@ -291,7 +291,7 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 
 	// If the line is a link, its label repeats that link, so the keyboard skips it. Other labels let the pointer
 	// through.
-	returns := d.taken(line, d.say("%d {return|returns}", line.count))
+	returns := d.taken(line, d.tr("%d {return|returns}", line.count))
 	if returns.URL != "" {
 		const link = `<a href="%s" tabindex="-1" pointer-events="auto"><title>%s</title>`
 		fmt.Fprintf(&d.texts, link, escape(returns.URL), escape(returns.Text))
@@ -299,14 +299,14 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	}
 
 	switch {
-	case d.isPhone && d.hasMoves(): // the margin has room only for the number, on top of the line
+	case d.isPhone && d.hasTransitions(): // the margin has room only for the number, on top of the line
 		margin := box{x: span{d.cards[0].x.end + 2, d.width}, y: around(bend.Y-lineHeight, lineHeight)}
 		d.obstacles = nil // or writeNear would try to keep the number off the line
 		d.writeNear(margin, bend.X, bend.Y-lineHeight, "m-pill", label{{"m-tag m-amber", fmt.Sprint(line.count)}})
-	case d.hasMoves():
+	case d.hasTransitions():
 		words := label{{"m-count m-amber", returns.Text}}
 		d.writeNear(region, at.X, at.Y, "m-pill", words, label{{"m-tag m-amber", fmt.Sprint(line.count)}})
 	case !d.isPhone: // the margin on a phone has no room for a title
-		d.writeNear(region, at.X, at.Y, "", wrap("m-note m-amber", line.Move.Title.In(d.Lang), titleWidth, 2))
+		d.writeNear(region, at.X, at.Y, "", wrap("m-note m-amber", line.Transition.Title.In(d.Lang), titleWidth, 2))
 	}
 }

@@ -13,14 +13,14 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	p.writeMigrationTotals(&migration)
 	p.writeMigratedCases(&migration, "")
 	if migration.Later > 0 { // a migration must not look like a way to improve the on-time figures
-		p.Line("%s", p.Say("More time is given to %s. The first promise does not change.", p.Cases(migration.Later)))
+		p.Line("%s", p.Tr("More time is given to %s. The first promise does not change.", p.Cases(migration.Later)))
 	}
 	for _, waived := range migration.Waived {
-		p.Line("%s", p.Say("«%s» is waived for %s. Each gets a finding that names who migrated it.", waived.Title, p.Cases(waived.Cases)))
+		p.Line("%s", p.Tr("«%s» is waived for %s. Each gets a finding that names who migrated it.", waived.Title, p.Cases(waived.Cases)))
 	}
 
 	for _, staying := range migration.Reasons {
-		p.Line("%s", p.Say("Staying (%s): %s", strconv.Itoa(staying.Cases), staying.Reason))
+		p.Line("%s", p.Tr("Staying (%s): %s", strconv.Itoa(staying.Cases), staying.Reason))
 		p.writeMigratedCases(&migration, staying.Reason)
 	}
 
@@ -28,16 +28,16 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 		p.Line("%s", migration.Advice)
 	}
 	if migration.DryRun {
-		p.Line("%s", p.Say("Nothing was recorded."))
+		p.Line("%s", p.Tr("Nothing was recorded."))
 	}
 	return p.String() + missingText(migration.Missing, lang)
 }
 
 // writeMigrationTotals names the two versions, and counts the cases that migrate and those that stay.
 func (p *Printer) writeMigrationTotals(m *view.Migration) {
-	p.Line("%s", p.Say("%s, version %d → version %d", m.Title, m.From, m.To))
+	p.Line("%s", p.Tr("%s, version %d → version %d", m.Title, m.From, m.To))
 	if m.IsUncounted {
-		p.Line("%s", p.Say("The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
+		p.Line("%s", p.Tr("The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
 	}
 
 	countsNone := m.Migrated+m.Stayed == 0
@@ -45,11 +45,11 @@ func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	case countsNone && m.IsUncounted:
 		// There may be cases that the reader cannot see, so do not say that there are none.
 	case countsNone:
-		p.Line("%s", p.Say("No open case is on version %d.", m.From))
+		p.Line("%s", p.Tr("No open case is on version %d.", m.From))
 	case m.DryRun:
-		p.Line("%s", p.Say("%s would migrate; %d would stay.", p.Cases(m.Migrated), m.Stayed))
+		p.Line("%s", p.Tr("%s would migrate; %d would stay.", p.Cases(m.Migrated), m.Stayed))
 	default:
-		p.Line("%s", p.Say("%s migrated; %d stayed.", p.Cases(m.Migrated), m.Stayed))
+		p.Line("%s", p.Tr("%s migrated; %d stayed.", p.Cases(m.Migrated), m.Stayed))
 	}
 }
 
@@ -65,7 +65,7 @@ func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 		// Each due date has a row, and only the first of them names the case.
 		// Dues is never empty, so no case is left out.
 		number := c.Number + textIf(c.AnyOverdue, " "+p.lateMark(c.ResultOverdue))
-		cells := []string{number, truncate(c.StateTitle, 30), truncate(c.Holder.Label(), 30)}
+		cells := []string{number, truncate(c.StateTitle, 30), truncate(c.Assignee.Label(), 30)}
 		for _, due := range c.Dues {
 			rows.Row(append(cells, due)...)
 			cells = make([]string, len(cells))

@@ -23,9 +23,9 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 	}
 	named := strings.Join(titles, ", ")
 	if more := len(m) - len(titles); more > 0 {
-		named += p.Say("districts:: and %d more", more)
+		named += p.Tr("districts:: and %d more", more)
 	}
-	p.Line("%s", p.Say("Incomplete: the data of %s cannot be read right now.", named))
+	p.Line("%s", p.Tr("Incomplete: the data of %s cannot be read right now.", named))
 	return p.String()
 }
 
@@ -37,7 +37,7 @@ func damagedText(damaged []view.DamagedCase, lang i18n.Lang) string {
 
 	p := NewPrinter(lang)
 	list := damagedList(damaged, lang)
-	p.Line("%s", p.Say("Incomplete: the data of %s is damaged and cannot be shown. Tell an administrator.", list))
+	p.Line("%s", p.Tr("Incomplete: the data of %s is damaged and cannot be shown. Tell an administrator.", list))
 	return p.String()
 }
 
@@ -53,10 +53,10 @@ func damagedList(damaged []view.DamagedCase, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	items := slices.Clone(numbers[:min(len(numbers), maxMissingNamed)])
 	if more := len(numbers) - len(items); more > 0 {
-		items = append(items, p.Say("%d other {case|cases}", more))
+		items = append(items, p.Tr("%d other {case|cases}", more))
 	}
 	if unnamed := len(damaged) - len(numbers); unnamed > 0 {
-		items = append(items, p.Say("%d {case|cases} that cannot be named", unnamed))
+		items = append(items, p.Tr("%d {case|cases} that cannot be named", unnamed))
 	}
 	return strings.Join(items, ", ")
 }

@@ -35,7 +35,7 @@ func (p *Printer) Percent(part, whole int64) string {
 
 // decimal formats f with one decimal place and the language's separator.
 func (p *Printer) decimal(f float64) string {
-	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say("number::."), 1)
+	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Tr("number::."), 1)
 }
 
 // fractionalCount is [FormatCount] for a count in which a case may be a fraction. It has a decimal unless it is whole.
@@ -49,17 +49,17 @@ func (p *Printer) fractionalCount(n float64) string {
 	return p.decimal(n)
 }
 
-// excessHours formats seconds of excess for a table. None is written as "·".
-func (p *Printer) excessHours(seconds int64) string {
+// overrunHours formats seconds of excess for a table. None is written as "·".
+func (p *Printer) overrunHours(seconds int64) string {
 	if seconds == 0 {
 		return FormatCount(0)
 	}
-	return FormatExcess(seconds, p.Lang)
+	return FormatOverrun(seconds, p.Lang)
 }
 
-// FormatExcess formats a sum of the excess of many cases. Above a hundred hours it is rounded to the hour, because the
+// FormatOverrun formats a sum of the excess of many cases. Above a hundred hours it is rounded to the hour, because the
 // minutes would only make it harder to read.
-func FormatExcess(seconds int64, lang i18n.Lang) string {
+func FormatOverrun(seconds int64, lang i18n.Lang) string {
 	sum := time.Duration(seconds) * time.Second
 	if sum > 100*time.Hour {
 		sum = sum.Round(time.Hour)

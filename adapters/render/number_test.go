@@ -14,7 +14,7 @@ func TestASumOfOverAHundredHoursHasNoMinutes(t *testing.T) {
 		153*60 + 29: "153 h",
 		153*60 + 30: "154 h",
 	} {
-		if got := render.FormatExcess(minutes*60, i18n.EN); got != want {
+		if got := render.FormatOverrun(minutes*60, i18n.EN); got != want {
 			t.Errorf("%d minutes are written as %q, want %q", minutes, got, want)
 		}
 	}

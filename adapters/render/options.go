@@ -12,11 +12,11 @@ func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	// An ended case may still have options, such as corrections, so the list goes on after this line.
 	if options.IsEnded {
-		p.Line("%s", p.Say("The case has ended."))
+		p.Line("%s", p.Tr("The case has ended."))
 	} else if len(options.Options) == 0 { // an applicant is shown only their own moves, and may have none
-		p.WriteString(p.Say("There is nothing to do.\n"))
+		p.WriteString(p.Tr("There is nothing to do.\n"))
 	}
-	p.writeDoubt("", options.Doubt)
+	p.writeCaveat("", options.Caveat)
 
 	var refused Table
 	for i := range options.Options {
@@ -29,7 +29,7 @@ func optionsText(options view.Options, lang i18n.Lang) string {
 	}
 
 	if len(refused) > 0 {
-		p.Line("%s", p.Say("Not possible:"))
+		p.Line("%s", p.Tr("Not possible:"))
 		p.Table("  ", 2, refused...)
 	}
 	return p.String()
@@ -56,13 +56,13 @@ func (p *Printer) formFieldRow(field view.FormField) []string {
 	var need string
 	switch {
 	case field.IsGiven: // it may be required, but the user has nothing left to supply for it
-		need = p.Say("provided")
+		need = p.Tr("provided")
 	case field.Required:
-		need = p.Say("required")
+		need = p.Tr("required")
 	case field.IsConditional:
-		need = p.Say("depends on other fields")
+		need = p.Tr("depends on other fields")
 	default:
-		need = p.Say("optional")
+		need = p.Tr("optional")
 	}
 
 	about := field.Title

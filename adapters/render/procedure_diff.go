@@ -108,7 +108,7 @@ func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 		was = w.stateTitle(was)
 		is = w.stateTitle(is)
 	}
-	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.say("deciding step"), Was: was, Is: is}}
+	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.tr("deciding step"), Was: was, Is: is}}
 }
 
 // procedureDiffText lists the differences, and then counts the unchanged states. Of a first version it only says that
@@ -119,10 +119,10 @@ func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 		if ref.Procedure != diff.To.Procedure { // two different procedures are compared, so a number is not enough
 			return fmt.Sprintf("%s %d", ref.Procedure, ref.Version)
 		}
-		return p.Say("version %d", ref.Version)
+		return p.Tr("version %d", ref.Version)
 	}
 	if diff.From == nil {
-		p.Line("%s, %s: %s", diff.Title, name(diff.To), p.Say("new; no earlier version is published"))
+		p.Line("%s, %s: %s", diff.Title, name(diff.To), p.Tr("new; no earlier version is published"))
 		return p.String()
 	}
 
@@ -130,9 +130,9 @@ func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	for _, difference := range diff.Differences {
 		p.Line("  %s", DifferenceLine(difference, lang))
 	}
-	p.Line("  %s: %s", p.Say("unchanged"), p.Say("%d {step|steps}", diff.SameSteps))
+	p.Line("  %s: %s", p.Tr("unchanged"), p.Tr("%d {step|steps}", diff.SameSteps))
 	if diff.SameRules {
-		p.Line("%s", p.Say("Cases are handled the same way."))
+		p.Line("%s", p.Tr("Cases are handled the same way."))
 	}
 	return p.String()
 }
@@ -142,9 +142,9 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	switch x.Change {
 	case DifferenceNew:
-		p.WriteString(p.Say("new") + ": " + x.Is)
+		p.WriteString(p.Tr("new") + ": " + x.Is)
 	case DifferenceGone:
-		p.WriteString(p.Say("removed") + ": " + x.Was)
+		p.WriteString(p.Tr("removed") + ": " + x.Was)
 	default:
 		p.WriteString(p.differenceSentence(&x))
 	}
@@ -157,7 +157,7 @@ func (p *Printer) differenceSentence(change *Difference) string {
 	// of the procedure itself has the path "title" and no Of, so the general form suits it. So it does a step that
 	// gains or loses a title of its own, which has only one to name.
 	if strings.HasSuffix(change.Path, ".title") && change.Was != "" && change.Is != "" {
-		return p.Say("«%s» is now called «%s»", change.Was, change.Is)
+		return p.Tr("«%s» is now called «%s»", change.Was, change.Is)
 	}
 
 	was, is := change.removed, change.added
@@ -169,10 +169,10 @@ func (p *Printer) differenceSentence(change *Difference) string {
 	if strings.HasSuffix(change.Path, ".not_by") {
 		var parts []string
 		if was != "" {
-			parts = append(parts, p.Say("the person who did %s may now do this too", was))
+			parts = append(parts, p.Tr("the person who did %s may now do this too", was))
 		}
 		if is != "" {
-			parts = append(parts, p.Say("the person who did %s may no longer do this", is))
+			parts = append(parts, p.Tr("the person who did %s may no longer do this", is))
 		}
 		return change.Of + ": " + strings.Join(parts, "; ")
 	}
@@ -181,9 +181,9 @@ func (p *Printer) differenceSentence(change *Difference) string {
 	subject := change.Of + textIf(change.Of != "" && change.What != "", ", ") + change.What
 	switch {
 	case was == "":
-		return subject + ": " + p.Say("also ") + is
+		return subject + ": " + p.Tr("also ") + is
 	case is == "":
-		return subject + ": " + p.Say("no longer ") + was
+		return subject + ": " + p.Tr("no longer ") + was
 	}
-	return subject + ": " + is + p.Say(" instead of ") + was
+	return subject + ": " + is + p.Tr(" instead of ") + was
 }

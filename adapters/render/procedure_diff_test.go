@@ -194,7 +194,7 @@ func TestOnlyTheChangedLimitOfAnAllowanceIsTold(t *testing.T) {
 	if !strings.Contains(told, ": otherwise: 4 days instead of otherwise: 5 days\n") {
 		t.Fatalf("the diff is told as:\n%s\nwant the limit for other cases alone, 4 days instead of 5", told)
 	}
-	if got, want := diff.Differences[0].Is, after.Timers[0].Allowance.EN; got != want {
+	if got, want := diff.Differences[0].Is, after.Timers[0].Budget.EN; got != want {
 		t.Errorf("the allowance is %q in the difference, and %q in the procedure", got, want)
 	}
 }
@@ -209,13 +209,13 @@ func TestChangesAtAnotherOfficeAreTold(t *testing.T) {
 			"roles: {desk: Desk, archive: Archive, library: Archive}\nopen: {title: File, by: desk, to: away}\n" +
 			"states:\n  done: {title: Done, outcome: done}\n" +
 			"  away:\n    at: archive\n    owner: desk\n    duty: Find\n    within: 2 working days\n" +
-			"    steps:\n" + search + sign + "    moves:\n" + found + lost
+			"    steps:\n" + search + sign + "    transitions:\n" + found + lost
 	)
 	before, _ := compile("p", []byte(file))
 	for _, c := range []struct{ was, is, path string }{
 		{"at: archive", "at: library", "states.away.at"},
 		{search + sign, sign + search, "states.away.steps"},
-		{found + lost, lost + found, "states.away.moves"},
+		{found + lost, lost + found, "states.away.transitions"},
 		{"owner: head", "owner: head@land", "states.away.steps.sign.owner"},
 		{"1 working day}", "4 working hours}", "states.away.steps.search.within"},
 		{"duty: Search", "duty: Look", "states.away.steps.search.duty"},

@@ -12,21 +12,21 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(incompleteText(doc.AsOf, lang))
 	p.Line("%s, %s", doc.Title, doc.Period.Title().In(lang))
-	p.Line("%s", p.Say("Pending now: %d; overdue: %d", doc.Pending, doc.ResultOverdue))
+	p.Line("%s", p.Tr("Pending now: %d; overdue: %d", doc.Pending, doc.ResultOverdue))
 	if doc.InGoneSteps > 0 {
-		p.Line("%s", p.Say("Open cases in a step that this version no longer has: %d", doc.InGoneSteps))
+		p.Line("%s", p.Tr("Open cases in a step that this version no longer has: %d", doc.InGoneSteps))
 	}
 	if doc.Bottleneck != nil { // there is none if no step has gone over its time
 		step := doc.Step(*doc.Bottleneck)
-		p.Line("%s", p.Say("The bottleneck is step %[2]s: %[3]s of excess in %[1]d {case|cases}",
-			step.Over, step.Number, FormatExcess(step.ExcessSeconds, p.Lang)))
+		p.Line("%s", p.Tr("The bottleneck is step %[2]s: %[3]s of excess in %[1]d {case|cases}",
+			step.Over, step.Number, FormatOverrun(step.OverrunSeconds, p.Lang)))
 	}
 
 	p.Line("")
 	p.writeStepFigures(doc.Steps)
-	if len(doc.Moves) > 0 {
+	if len(doc.Transitions) > 0 {
 		p.Line("")
-		p.writeMoveCounts(&doc)
+		p.writeTransitionCounts(&doc)
 	}
 	return p.String()
 }
@@ -34,24 +34,24 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 // writeStepFigures writes a row for each step.
 func (p *Printer) writeStepFigures(steps []report.MapStep) {
 	rows := Table{{
-		p.Say("STEP"), p.Say("map::HERE"), p.Say("OVERDUE"), p.Say("STEP LATE"),
-		p.Say("MEASURED"), p.Say("MEDIAN"), p.Say("P90"), p.Say("ALLOWED"), p.Say("EXCESS"),
+		p.Tr("STEP"), p.Tr("map::HERE"), p.Tr("OVERDUE"), p.Tr("STEP LATE"),
+		p.Tr("MEASURED"), p.Tr("MEDIAN"), p.Tr("P90"), p.Tr("ALLOWED"), p.Tr("EXCESS"),
 	}}
 	for _, step := range steps {
-		var excess *int64
-		if step.ExcessSeconds > 0 {
-			excess = &step.ExcessSeconds
+		var overrun *int64
+		if step.OverrunSeconds > 0 {
+			overrun = &step.OverrunSeconds
 		}
 
 		rows.Row(step.Number+" "+truncate(step.Title, 36),
 			FormatCount(step.Here), FormatCount(step.ResultOverdue), FormatCount(step.StepLate), FormatCount(step.Measured),
-			p.stepTime(step.MedianSeconds), p.stepTime(step.P90Seconds), p.stepTime(step.AllowedSeconds), p.stepTime(excess))
+			p.stepTime(step.MedianSeconds), p.stepTime(step.P90Seconds), p.stepTime(step.AllowedSeconds), p.stepTime(overrun))
 	}
 	p.Table("", 1, rows...)
 }
 
-// writeMoveCounts writes how often cases went from one state to another.
-func (p *Printer) writeMoveCounts(doc *report.ProcedureMap) {
+// writeTransitionCounts writes how often cases went from one state to another.
+func (p *Printer) writeTransitionCounts(doc *report.ProcedureMap) {
 	label := func(name string) string {
 		state := doc.Machine.State(name)
 		if state == nil { // only an older version has it
@@ -61,18 +61,18 @@ func (p *Printer) writeMoveCounts(doc *report.ProcedureMap) {
 		return strings.TrimSpace(number + " " + truncate(state.Title.In(p.Lang), 36))
 	}
 
-	rows := Table{{p.Say("move::FROM"), p.Say("move::TO"), p.Say("COUNT")}}
-	for _, move := range doc.Moves {
-		from := p.Say("move::received")
-		if move.From != nil { // an opening comes from no state
-			from = label(*move.From)
+	rows := Table{{p.Tr("move::FROM"), p.Tr("move::TO"), p.Tr("COUNT")}}
+	for _, transition := range doc.Transitions {
+		from := p.Tr("move::received")
+		if transition.From != nil { // an opening comes from no state
+			from = label(*transition.From)
 		}
 
-		to := label(move.To)
-		if move.SendsBack {
-			to = p.Say("move::%s (sent back)", to)
+		to := label(transition.To)
+		if transition.SendsBack {
+			to = p.Tr("move::%s (sent back)", to)
 		}
-		rows.Row(from, to, FormatCount(move.Count))
+		rows.Row(from, to, FormatCount(transition.Count))
 	}
 	p.Table("", 2, rows...)
 }
@@ -82,5 +82,5 @@ func (p *Printer) stepTime(seconds *int64) string {
 	if seconds == nil {
 		return "-"
 	}
-	return accountHours(*seconds, p.Lang)
+	return breakdownHours(*seconds, p.Lang)
 }

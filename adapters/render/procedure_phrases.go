@@ -13,13 +13,13 @@ import (
 // procedurePhrases describes the parts of a procedure in one language. A [ProcedureDiff] and the
 // printed text of a procedure both use it, so that they name things in the same way.
 type procedurePhrases struct {
-	lang      i18n.Lang
-	roles     []view.Named
-	inputs    []view.Named // documents and fields
-	states    []view.Named
-	moves     []view.Named
-	timers    []view.Named
-	useTitles bool // refer to states by title, where their names are not shown
+	lang        i18n.Lang
+	roles       []view.Named
+	inputs      []view.Named // documents and fields
+	states      []view.Named
+	transitions []view.Named
+	timers      []view.Named
+	useTitles   bool // refer to states by title, where their names are not shown
 }
 
 // newProcedurePhrases collects the titles of the procedures. If several of them declare the same name, the title in the
@@ -40,8 +40,8 @@ func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedur
 
 		for _, state := range proc.States {
 			w.states = append(w.states, state.Named)
-			for _, move := range state.Moves {
-				w.moves = append(w.moves, view.Named{Name: move.Event, Title: move.Title})
+			for _, transition := range state.Transitions {
+				w.transitions = append(w.transitions, view.Named{Name: transition.Event, Title: transition.Title})
 			}
 		}
 	}
@@ -68,13 +68,13 @@ func (w *procedurePhrases) stepOwner(role string) string {
 
 // event returns the title of a move, in quotation marks.
 func (w *procedurePhrases) event(name string) string {
-	return "«" + w.title(w.moves, name) + "»"
+	return "«" + w.title(w.transitions, name) + "»"
 }
 
 // need returns the title of an element of [view.Move.Needs], and says if the input is optional.
 func (w *procedurePhrases) need(need string) string {
 	name, optional := strings.CutSuffix(need, "?")
-	return w.title(w.inputs, name) + textIf(optional, w.say(" (if any)"))
+	return w.title(w.inputs, name) + textIf(optional, w.tr(" (if any)"))
 }
 
 // issued returns the title of an element of [view.Move.Issues]. A declared document is written as in a need.
@@ -94,25 +94,25 @@ func (w *procedurePhrases) nationalStatus(s view.State) string {
 }
 
 // limits describes each limit of an allowance, in the words of [procedure.Allowance.Text].
-func (w *procedurePhrases) limits(allowance procedure.Allowance) []string {
-	if len(allowance.Limits) <= 1 {
-		return []string{allowance.Text().In(w.lang)}
+func (w *procedurePhrases) limits(budget procedure.Budget) []string {
+	if len(budget.Limits) <= 1 {
+		return []string{budget.Text().In(w.lang)}
 	}
 
-	return mapSlice(allowance.Limits, func(limit procedure.GuardedLimit) string {
-		alone := procedure.Allowance{Limits: []procedure.GuardedLimit{limit}}
+	return mapSlice(budget.Limits, func(limit procedure.GuardedLimit) string {
+		alone := procedure.Budget{Limits: []procedure.GuardedLimit{limit}}
 		if limit.When == nil {
-			return w.say("otherwise: %s", alone.Text())
+			return w.tr("otherwise: %s", alone.Text())
 		}
 		return alone.Text().In(w.lang)
 	})
 }
 
 // extensions describes each extension of a time limit that a move can grant, in sorted order.
-func (w *procedurePhrases) extensions(m view.Move) []string {
+func (w *procedurePhrases) extensions(m view.Transition) []string {
 	var list []string
 	for _, e := range m.Extensions {
-		list = append(list, w.say("“%s” by %s", w.title(w.timers, e.Timer), e.Limit.Text().In(w.lang)))
+		list = append(list, w.tr("“%s” by %s", w.title(w.timers, e.Timer), e.Limit.Text().In(w.lang)))
 	}
 	slices.Sort(list)
 	return list
@@ -120,12 +120,12 @@ func (w *procedurePhrases) extensions(m view.Move) []string {
 
 // target describes where a branch leads, or why it is refused. The phrase starts with a space.
 func (w *procedurePhrases) target(b view.Branch) string {
-	back := textIf(b.SendsBack, w.say(" [return]"))
+	back := textIf(b.SendsBack, w.tr(" [return]"))
 	switch {
 	case b.Refuse != nil:
-		return w.say(" refused: ") + b.Refuse.In(w.lang)
+		return w.tr(" refused: ") + b.Refuse.In(w.lang)
 	case b.To == "":
-		return w.say(" (stays)") + back
+		return w.tr(" (stays)") + back
 	case w.useTitles:
 		return " → «" + w.stateTitle(b.To) + "»" + back
 	}
@@ -134,19 +134,19 @@ func (w *procedurePhrases) target(b view.Branch) string {
 
 // branch describes the condition of a branch, its target, and what it needs and issues.
 func (w *procedurePhrases) branch(b view.Branch) string {
-	when := w.say("otherwise")
+	when := w.tr("otherwise")
 	if b.When != "" {
-		when = w.say("if ") + b.WhenText.In(w.lang)
+		when = w.tr("if ") + b.WhenText.In(w.lang)
 	}
 	if b.Refuse != nil {
 		when += ","
 	}
 	line := when + w.target(b)
 	if len(b.Needs) > 0 {
-		line += w.say("; needs: ") + joinMapped(b.Needs, ", ", w.need)
+		line += w.tr("; needs: ") + joinMapped(b.Needs, ", ", w.need)
 	}
 	if len(b.Issues) > 0 {
-		line += w.say("; issues: ") + joinMapped(b.Issues, ", ", w.issued)
+		line += w.tr("; issues: ") + joinMapped(b.Issues, ", ", w.issued)
 	}
 	return line
 }
@@ -163,7 +163,7 @@ func (w *procedurePhrases) title(names []view.Named, name string) string {
 
 func (w *procedurePhrases) stateTitle(name string) string { return w.title(w.states, name) }
 
-func (w *procedurePhrases) say(msg i18n.Msg, args ...any) string {
+func (w *procedurePhrases) tr(msg i18n.Msg, args ...any) string {
 	return i18n.T(msg, args...).In(w.lang)
 }
 

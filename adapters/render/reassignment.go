@@ -14,7 +14,7 @@ func reassignmentText(r view.Reassignment, lang i18n.Lang) string {
 	})...)
 
 	if len(r.Refused) > 0 {
-		p.Line("%s", p.Say("%s cannot be reassigned:", p.Cases(len(r.Refused))))
+		p.Line("%s", p.Tr("%s cannot be reassigned:", p.Cases(len(r.Refused))))
 		p.Table("  ", 2, mapSlice(r.Refused, func(c view.RefusedCase) []string {
 			return []string{c.Number, c.Refusal.Reason}
 		})...)
@@ -22,7 +22,7 @@ func reassignmentText(r view.Reassignment, lang i18n.Lang) string {
 
 	p.Line("%s", r.Caveat(lang))
 	if r.DryRun {
-		p.Line("%s", p.Say("Nothing was recorded."))
+		p.Line("%s", p.Tr("Nothing was recorded."))
 	}
 	return p.String()
 }

@@ -33,7 +33,7 @@ func ReportCSV(out io.Writer, r report.Report) error {
 		rows := slices.Concat(
 			findingCSVRows(district),
 			readingCSVRows(district, r.Query),
-			accountCSVRows(district, r.Query.Owner),
+			breakdownCSVRows(district, r.Query.Owner),
 		)
 		for _, row := range rows {
 			_ = w.Write(row.cells(district.District, asOf)...)
@@ -128,18 +128,18 @@ func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (
 	return rows
 }
 
-func accountCSVRows(district *report.DistrictReport, owner string) (rows []reportCSVRow) {
-	for _, account := range district.Accounts {
+func breakdownCSVRows(district *report.DistrictReport, owner string) (rows []reportCSVRow) {
+	for _, breakdown := range district.Breakdowns {
 		rows = append(rows, reportCSVRow{
-			record:         "account",
+			record:         "breakdown",
 			unit:           owner,
-			procedure:      account.Procedure,
-			caseID:         account.Case,
+			procedure:      breakdown.Procedure,
+			caseID:         breakdown.Case,
 			to:             csvTime(district.To),
-			workingSeconds: csvNumber(account.Worked),
-			part:           csvNumber(account.Worked),
-			whole:          csvNumber(account.Worked + account.Watched + account.Others),
-			number:         account.CaseNumber,
+			workingSeconds: csvNumber(breakdown.Worked),
+			part:           csvNumber(breakdown.Worked),
+			whole:          csvNumber(breakdown.Worked + breakdown.Watched + breakdown.Others),
+			number:         breakdown.CaseNumber,
 		})
 	}
 	return rows

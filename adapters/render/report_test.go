@@ -79,16 +79,16 @@ func TestAReportSaysHowItsOverdueCasesDifferFromTheOverviews(t *testing.T) {
 }
 
 func TestAWorkLogExplainsTwoTotalsOfExcessThatDiffer(t *testing.T) {
-	log := report.WorkLog{Period: "2026-11", ExcessSeconds: 5 * 3600}
+	log := report.WorkLog{Period: "2026-11", OverrunSeconds: 5 * 3600}
 	log.Count = 1
-	log.Items = []report.CompletedWork{{Excess: 2 * 3600, Zone: calendar.Vietnam.Zone()}}
+	log.Items = []report.CompletedWork{{Overrun: 2 * 3600, Zone: calendar.Vietnam.Zone()}}
 
 	text := workLogText(log, i18n.EN)
 	if !strings.Contains(text, "2 h is the excess of the steps below") || !strings.Contains(text, "5 h is the overview's") {
 		t.Errorf("the totals are not explained:\n%s", text)
 	}
 
-	log.ExcessSeconds = 2 * 3600
+	log.OverrunSeconds = 2 * 3600
 	if text := workLogText(log, i18n.EN); strings.Contains(text, "overview's") {
 		t.Errorf("equal totals are explained:\n%s", text)
 	}

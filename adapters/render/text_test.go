@@ -55,7 +55,7 @@ func TestTextOf(t *testing.T) {
 		{&receipt, "0001 ABCDEFGH\n", true},
 		{view.Missing{}, "", true},
 		{&greeting{}, "hello", true},
-		{view.Holder{}, "", false},
+		{view.Assignee{}, "", false},
 		{(*view.ReceiptCode)(nil), "", false},
 		{nil, "", false},
 	} {

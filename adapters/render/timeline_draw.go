@@ -88,12 +88,12 @@ type bar struct {
 // who lost the time and who passed it back and forth, so their lanes are the last to be merged, in that order.
 func (d *drawing) chooseLanes() {
 	all := d.t.Lanes
-	lastHolder := d.t.Segments[len(d.t.Segments)-1].Lane
+	lastAssignee := d.t.Segments[len(d.t.Segments)-1].Lane
 	rank := func(lane int) int {
 		switch {
-		case lane == lastHolder && !d.t.Now.IsZero(): // Now is zero once the case is settled, and no office owes work
+		case lane == lastAssignee && !d.t.Now.IsZero(): // Now is zero once the case is settled, and no office owes work
 			return 0
-		case all[lane].Excess > 0:
+		case all[lane].Overrun > 0:
 			return 1
 		case d.isInLoop(lane):
 			return 2
@@ -107,12 +107,12 @@ func (d *drawing) chooseLanes() {
 	}
 	if len(all) > d.maxLanes {
 		slices.SortStableFunc(kept, func(i, j int) int {
-			return cmp.Or(rank(i)-rank(j), cmp.Compare(all[j].Excess, all[i].Excess), cmp.Compare(all[j].Used, all[i].Used))
+			return cmp.Or(rank(i)-rank(j), cmp.Compare(all[j].Overrun, all[i].Overrun), cmp.Compare(all[j].Used, all[i].Used))
 		})
 		kept = kept[:d.maxLanes-1] // the last lane is for the others
 	}
 
-	others := view.TimelineLane{Title: d.say("Others (%d)", len(all)-len(kept))}
+	others := view.TimelineLane{Title: d.tr("Others (%d)", len(all)-len(kept))}
 	for i, lane := range all {
 		if slices.Contains(kept, i) {
 			d.shown = append(d.shown, len(d.lanes))
@@ -121,7 +121,7 @@ func (d *drawing) chooseLanes() {
 		}
 		d.shown = append(d.shown, len(kept)) // the index that others gets below
 		others.Used += lane.Used
-		others.Excess += lane.Excess
+		others.Overrun += lane.Overrun
 	}
 	if len(kept) < len(all) {
 		d.lanes = append(d.lanes, others)
@@ -203,7 +203,7 @@ func (d *drawing) drawHandovers() {
 		case s.Returned:
 			d.drawArrow(at, from, to)
 		case from != to && before.To.Equal(s.From):
-			d.drawCrossing("t-move", at, between(from, to))
+			d.drawCrossing("t-transition", at, between(from, to))
 		}
 	}
 }
@@ -320,9 +320,9 @@ func (d *drawing) drawBar(class string, b bar) {
 	if !b.OverAt.IsZero() {
 		// OverAt may precede the bar, and a brief excess is widened so that it can be seen.
 		b.overFrom = max(b.along.start, min(d.axis.position(b.OverAt), b.along.end-2*corner))
-		d.rect("t-excess", d.box(span{b.overFrom, b.along.end}, b.across), corner)
+		d.rect("t-overrun", d.box(span{b.overFrom, b.along.end}, b.across), corner)
 		if b.overFrom > b.along.start { // square the corners where the excess meets the rest of the bar
-			d.rect("t-excess", d.box(span{b.overFrom, b.overFrom + corner}, b.across), 0)
+			d.rect("t-overrun", d.box(span{b.overFrom, b.overFrom + corner}, b.across), 0)
 		}
 	}
 	fmt.Fprintf(&d.shapes, "</%s>\n", element)

@@ -26,22 +26,22 @@ func (d *drawing) layOutRows() {
 		d.write(names[i], box{span{2, nameWidth + 2}, d.bands[i]}, alignStart)
 		d.write(d.laneTotal(lane, totals.length()), box{totals, d.bands[i]}, alignEnd)
 	}
-	d.write(wrap("t-note", d.say("timeline::Used"), totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
+	d.write(wrap("t-note", d.tr("timeline::Used"), totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
 }
 
 // laneTotal returns the time that a lane used, with its excess below.
 func (d *drawing) laneTotal(lane view.TimelineLane, room int) (total label) {
-	usedClass, excessClass, maxLines := "t-strong", "t-late", 1
+	usedClass, overrunClass, maxLines := "t-strong", "t-late", 1
 	if d.isUpright {
-		usedClass, excessClass, maxLines = "t-note", "t-late t-small", 3
+		usedClass, overrunClass, maxLines = "t-note", "t-late t-small", 3
 	}
 
-	hasOnlyExcess := lane.Used == 0 && lane.Excess > 0
-	if !hasOnlyExcess {
+	hasOnlyOverrun := lane.Used == 0 && lane.Overrun > 0
+	if !hasOnlyOverrun {
 		total = wrap(usedClass, d.duration(lane.Used), room, maxLines)
 	}
-	if lane.Excess > 0 {
-		total = append(total, wrap(excessClass, d.describeExcess(lane), room, maxLines)...)
+	if lane.Overrun > 0 {
+		total = append(total, wrap(overrunClass, d.describeOverrun(lane), room, maxLines)...)
 	}
 	return total
 }
@@ -101,7 +101,7 @@ func (d *drawing) divide(across span, needs []int) {
 
 func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines int) label {
 	class := "t-strong"
-	if lane.Excess > 0 {
+	if lane.Overrun > 0 {
 		class = "t-late"
 	}
 	if d.isUpright {
@@ -109,7 +109,7 @@ func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines 
 	}
 	name := wrap(class, title, room, maxLines)
 	if lane.IsAsked {
-		name = append(name, wrap("t-note", d.say("timeline::asked"), room, 1)...)
+		name = append(name, wrap("t-note", d.tr("timeline::asked"), room, 1)...)
 	}
 	return name
 }
@@ -217,7 +217,7 @@ func (d *drawing) labelLoops() {
 	for _, loop := range d.t.Loops {
 		frame := d.frame(loop)
 		long := label{{"t-looped", d.describeLoop(loop)}}
-		short := label{{"t-looped", d.say("timeline::%d {return|returns}", loop.Returns)}}
+		short := label{{"t-looped", d.tr("timeline::%d {return|returns}", loop.Returns)}}
 		region := box{frame.x.grow(short.width() + 2*labelPadding), frame.y.grow(lineHeight)}
 		if d.isUpright {
 			region.x.start = max(region.x.start, datesWidth)
@@ -233,11 +233,11 @@ func (d *drawing) labelBars() {
 		if b.OverAt.IsZero() { // the bar has no excess
 			continue
 		}
-		excess := span{b.overFrom, b.along.end}
+		overrun := span{b.overFrom, b.along.end}
 		if d.isUpright { // text runs across an upright bar, which is too narrow to hold it
-			d.labelBeside(b, excess, "t-late t-small", d.say("Step late"))
+			d.labelBeside(b, overrun, "t-late t-small", d.tr("Step late"))
 		} else {
-			d.labelInside(b, excess, "t-on-excess", d.say("Step late"))
+			d.labelInside(b, overrun, "t-on-overrun", d.tr("Step late"))
 		}
 	}
 	for _, b := range d.bars {
@@ -248,9 +248,9 @@ func (d *drawing) labelBars() {
 		// stands beside it. A pause also gives its length, which its line does not show if it is folded.
 		switch {
 		case b.Kind == view.SegmentPaused:
-			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.say("Waiting"))
+			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.tr("Waiting"))
 		case b.Kind == view.SegmentWaiting:
-			d.labelBeside(b, along, "t-note", clause, d.say("Waiting"))
+			d.labelBeside(b, along, "t-note", clause, d.tr("Waiting"))
 		case b.isRequest && d.isUpright: // no label: none fits inside, and one between parallel bars could mean either
 		case b.isRequest: // its title is its status, such as "No answer yet"
 			d.labelInside(b, along, "t-note", b.Title)

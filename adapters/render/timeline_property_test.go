@@ -28,7 +28,7 @@ func anyTimeline(t *rapid.T) *view.Timeline {
 		}
 		th.Lanes = append(th.Lanes, view.TimelineLane{
 			Title: title.Draw(t, "title"), Short: title.Draw(t, "short"), IsAsked: rapid.Bool().Draw(t, "asked"),
-			Used: minutes("used"), Excess: minutes("excess"),
+			Used: minutes("used"), Overrun: minutes("excess"),
 		})
 	}
 	lane := rapid.IntRange(0, len(th.Lanes)-1)
@@ -79,8 +79,8 @@ func TestAnyTimelineIsADrawing(t *testing.T) {
 		parts := len(th.Segments) + len(th.Lanes) + len(th.Requests) + len(th.Loops)
 		for _, size := range []TimelineSize{WideTimeline, PhoneTimeline} {
 			svg := Timeline(th, cal, size, i18n.VI)
-			if fault := faults(svg); fault != "" {
-				t.Fatalf("Timeline draws a faulty picture: %s\n%s", fault, svg)
+			if diag := diagnostics(svg); diag != "" {
+				t.Fatalf("Timeline draws a faulty picture: %s\n%s", diag, svg)
 			}
 			if !strings.Contains(svg, `<text class="t-due"`) || len(th.Loops) > 0 && !strings.Contains(svg, `<text class="t-looped"`) {
 				t.Fatalf("the due date or the loop has no label:\n%s", svg)
@@ -101,15 +101,15 @@ func TestFaultsAreSeen(t *testing.T) {
 		"XML":      open,
 		"nonsense": `<svg viewBox="0 0 100 50"><path d="M%!v(MISSING)"/></svg>`,
 	} {
-		if got := faults(svg); got == "" != (want == "") || !strings.Contains(got, want) {
+		if got := diagnostics(svg); got == "" != (want == "") || !strings.Contains(got, want) {
 			t.Errorf("%s: %q, want %q", svg, got, want)
 		}
 	}
 }
 
-// faults parses a drawing and describes its defects: labels that overlap or lie outside it, or
+// diagnostics parses a drawing and describes its defects: labels that overlap or lie outside it, or
 // invalid SVG.
-func faults(svg string) string {
+func diagnostics(svg string) string {
 	type written struct {
 		box
 		words string

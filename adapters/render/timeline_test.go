@@ -89,7 +89,7 @@ func loop(cal *calendar.Calendar) *journey {
 	j.hold(1, workday, "Thẩm định").Returned = true
 	j.hold(2, 5*workday, "Kiểm tra").OverAt = at(8, 13, 0)
 	j.hold(1, workday/2, "Thẩm định").Returned = true
-	j.Lanes[2].Excess = 28 * time.Hour
+	j.Lanes[2].Overrun = 28 * time.Hour
 	j.Loops = []view.TimelineLoop{{First: 2, Last: 5, Returns: 2}}
 	j.Due = at(10, 17, 0)
 	j.IsOverdue = true
@@ -120,7 +120,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	months := loop(cal)
 	months.add(view.SegmentPaused, 1, 40*workday, "Tạm dừng")
 	months.hold(2, 80*workday, "Kiểm tra").OverAt = at(8, 13, 0)
-	months.Lanes[2].Excess += 80 * workday
+	months.Lanes[2].Overrun += 80 * workday
 
 	parallel := newJourney(cal, units[:2]...)
 	parallel.hold(0, time.Hour, "Tiếp nhận")
@@ -129,7 +129,7 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	parallel.ask("Công an phường", workday)
 	parallel.ask("Thuế cơ sở", 4*workday)
 	parallel.Requests[2].OverAt = parallel.after(3 * workday)
-	parallel.Lanes[4].Excess = workday
+	parallel.Lanes[4].Overrun = workday
 	parallel.add(view.SegmentWaiting, 1, 4*workday, "Chờ ý kiến")
 	parallel.hold(1, workday, "Trình ký")
 	parallel.Due = parallel.after(workday)
@@ -175,9 +175,9 @@ func TestFactsSayWhatIsDrawn(t *testing.T) {
 	}
 }
 
-// labelFaults lists the labels that overlap or leave their drawing, as the browser has set them. The box of a text
+// labelDefects lists the labels that overlap or leave their drawing, as the browser has set them. The box of a text
 // includes some leading, which two lines may share.
-const labelFaults = `[...document.querySelectorAll("svg")].flatMap((svg) => {
+const labelDefects = `[...document.querySelectorAll("svg")].flatMap((svg) => {
 	const page = svg.viewBox.baseVal;
 	const texts = [...svg.querySelectorAll("text")].map((e) => [e.textContent, e.getBBox()]);
 	const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width && a.y + 2 < b.y + b.height && b.y + 2 < a.y + a.height;
@@ -200,7 +200,7 @@ func TestLabelsStayApartInABrowser(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, page) }))
 	defer server.Close()
 	b.Open(server.URL)
-	if got, planted := b.Eval(labelFaults), "b is over a; c is outside"; got != planted {
+	if got, planted := b.Eval(labelDefects), "b is over a; c is outside"; got != planted {
 		t.Errorf("faults: %s\nwant only the planted ones: %s", got, planted)
 	}
 }

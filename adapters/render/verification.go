@@ -83,17 +83,17 @@ func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang 
 		v.Procedures++
 	} else {
 		sources := joinMapped(lacking, ", ", func(c VersionCopy) string { return c.Source })
-		add("missing", p.Say("version %d is not in %s", latest, sources), lacking)
+		add("missing", p.Tr("version %d is not in %s", latest, sources), lacking)
 	}
 
 	rulesDiffer := func(a, b VersionCopy) bool { return a.Version == b.Version && a.RulesHash != b.RulesHash }
-	add("rules", p.Say("the same version has different rules"), conflictingCopies(copies, rulesDiffer))
+	add("rules", p.Tr("the same version has different rules"), conflictingCopies(copies, rulesDiffer))
 
 	// A copy without a district is the database's own. A database holds old versions too, which is no divergence.
 	districtsDiffer := func(a, b VersionCopy) bool {
 		return a.District != "" && b.District != "" && a.Version != b.Version
 	}
-	add("version", p.Say("districts use different versions for new cases"), conflictingCopies(copies, districtsDiffer))
+	add("version", p.Tr("districts use different versions for new cases"), conflictingCopies(copies, districtsDiffer))
 }
 
 // sourcesWithout returns a copy without hashes for each readable source that has no copy of the version.
@@ -160,11 +160,11 @@ func verificationText(v Verification, lang i18n.Lang) string {
 		p.Table("  ", 3, p.versionCopyRows(divergence.Copies)...)
 	}
 	for _, name := range v.Reworded {
-		p.Line("%s: %s", name, p.Say("same rules, but different titles, fees, legal sources or national statuses"))
+		p.Line("%s: %s", name, p.Tr("same rules, but different titles, fees, legal sources or national statuses"))
 	}
 
 	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
-		p.Line("%s", p.Say("Identical: ")+p.Say("%d {procedure|procedures}", v.Procedures))
+		p.Line("%s", p.Tr("Identical: ")+p.Tr("%d {procedure|procedures}", v.Procedures))
 	}
 	return p.String()
 }
@@ -176,7 +176,7 @@ func (p *Printer) versionCopyRows(copies []VersionCopy) (rows Table) {
 			continue
 		}
 
-		version := fmt.Sprintf("%s %d", p.Say("version"), c.Version)
+		version := fmt.Sprintf("%s %d", p.Tr("version"), c.Version)
 		shortHash := c.RulesHash[:12]
 		where := c.Source + textIf(c.District != "", ": "+c.District)
 		i := slices.IndexFunc(rows, func(row []string) bool { return row[0] == version && row[1] == shortHash })

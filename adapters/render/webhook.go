@@ -16,16 +16,16 @@ func webhookText(w webhook.Webhook, _ i18n.Lang) string { return w.Secret + "\n"
 func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if len(list.Webhooks) == 0 {
-		p.Line("%s", p.Say("There are no webhooks."))
+		p.Line("%s", p.Tr("There are no webhooks."))
 		return p.String()
 	}
 
 	rows := Table{{
-		p.Say("ID"), p.Say("Address"), p.Say("District"), p.Say("Procedures"), p.Say("Added"),
-		p.Say("Entries queued"), p.Say("Parked cases"), p.Say("Rejected"),
+		p.Tr("ID"), p.Tr("Address"), p.Tr("District"), p.Tr("Procedures"), p.Tr("Added"),
+		p.Tr("Entries queued"), p.Tr("Parked cases"), p.Tr("Rejected"),
 	}}
 	for _, hook := range list.Webhooks {
-		procedures := strings.Join(hook.Procedures, ", ") + textIf(len(hook.Procedures) == 0, p.Say("all"))
+		procedures := strings.Join(hook.Procedures, ", ") + textIf(len(hook.Procedures) == 0, p.Tr("all"))
 		rows.Row(
 			hook.ID, hook.URL, hook.DistrictTitle, procedures, view.FormatTime(hook.Added, hook.Zone),
 			strconv.FormatInt(hook.Behind, 10), strconv.Itoa(hook.Parked), strconv.Itoa(hook.Rejected),
@@ -41,18 +41,18 @@ func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 
 func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 	if rejection := hook.Rejection; rejection != nil {
-		p.Line("%s", p.Say("%s has rejected events since %s, which are posted again only on request: %s",
+		p.Line("%s", p.Tr("%s has rejected events since %s, which are posted again only on request: %s",
 			hook.ID, view.FormatTime(rejection.Since, hook.Zone), rejection.Error))
 	}
 
 	if hook.IsSuspended {
-		p.Line("%s", p.Say("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret", hook.ID))
+		p.Line("%s", p.Tr("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret", hook.ID))
 	} else if failure := hook.Failure; failure != nil {
-		p.Line("%s", p.Say("%s has a case parked since %s, to be tried again at %s; last time: %s",
+		p.Line("%s", p.Tr("%s has a case parked since %s, to be tried again at %s; last time: %s",
 			hook.ID, view.FormatTime(failure.Since, hook.Zone), view.FormatTime(failure.NextTry, hook.Zone), failure.Error))
 	}
 
 	if hook.IsPartial {
-		p.Line("%s", p.Say("%s is from before a merger and gets only some of the cases; add a new one for the whole district", hook.ID))
+		p.Line("%s", p.Tr("%s is from before a merger and gets only some of the cases; add a new one for the whole district", hook.ID))
 	}
 }

@@ -23,7 +23,7 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 
 	p.writeWorkTotals(&log)
 
-	kinds := Table{{p.Say("PROCEDURE"), p.Say("WORK"), p.Say("COUNT"), p.Say("NO OWN EXCESS"), p.Say("OWN EXCESS")}}
+	kinds := Table{{p.Tr("PROCEDURE"), p.Tr("WORK"), p.Tr("COUNT"), p.Tr("NO OWN EXCESS"), p.Tr("OWN EXCESS")}}
 	for _, kind := range log.Kinds {
 		over := countOver(kind.WorkTotals)
 		kinds.Row(kind.Title, kind.Did, FormatCount(kind.Count), FormatCount(kind.InTime), FormatCount(over))
@@ -40,34 +40,34 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	period := log.Period.Title().In(p.Lang)
 	if log.Month != "" {
-		period = p.Say("month %s-%s", log.Month[:4], log.Month[5:])
+		period = p.Tr("month %s-%s", log.Month[:4], log.Month[5:])
 	}
-	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), period, p.Say("%d {work item|work items}", log.Count))
+	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), period, p.Tr("%d {work item|work items}", log.Count))
 
 	if median := log.UnitMedianSteps; median != nil { // an officer with no role in the period has no unit to compare with
-		p.Line("%s", p.Say("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
+		p.Line("%s", p.Tr("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
 	}
-	p.Line("%s", p.Say("Holds now: %d pending, %d overdue", log.Pending, log.ResultOverdue))
-	p.Line("%s", p.Say("Cases sent back: %d; excess in the cases that count in the period: %s",
-		log.Returns, FormatExcess(log.ExcessSeconds, p.Lang)))
-	p.Line("%s", p.Say("A step that the officer did not finish is listed in the period in which they last held it."))
+	p.Line("%s", p.Tr("Holds now: %d pending, %d overdue", log.Pending, log.ResultOverdue))
+	p.Line("%s", p.Tr("Cases sent back: %d; excess in the cases that count in the period: %s",
+		log.Returns, FormatOverrun(log.OverrunSeconds, p.Lang)))
+	p.Line("%s", p.Tr("A step that the officer did not finish is listed in the period in which they last held it."))
 }
 
 // writeWorkTotals adds up the pieces of work. If their excess is not that of the head of the log, it says what each
 // counts.
 func (p *Printer) writeWorkTotals(log *report.WorkLog) {
-	var excess time.Duration
+	var overrun time.Duration
 	for _, work := range log.Items {
-		excess += fromSeconds(work.Excess)
+		overrun += fromSeconds(work.Overrun)
 	}
-	ofSteps := FormatExcess(int64(excess/time.Second), p.Lang)
-	ofCases := FormatExcess(log.ExcessSeconds, p.Lang)
+	ofSteps := FormatOverrun(int64(overrun/time.Second), p.Lang)
+	ofCases := FormatOverrun(log.OverrunSeconds, p.Lang)
 
-	p.Line("%s", p.Say("Without an excess of their own %d, with one %d, without a limit %d; excess in all: %s",
+	p.Line("%s", p.Tr("Without an excess of their own %d, with one %d, without a limit %d; excess in all: %s",
 		log.InTime, countOver(log.WorkTotals), log.NoDue, ofSteps))
 	if ofSteps != ofCases {
-		p.Line("%s", p.Say("%s is the excess of the steps below, which count when the officer last held them.", ofSteps))
-		p.Line("%s", p.Say("%s is the overview's: a case counts whole when it first misses a due date, or else is settled.",
+		p.Line("%s", p.Tr("%s is the excess of the steps below, which count when the officer last held them.", ofSteps))
+		p.Line("%s", p.Tr("%s is the overview's: a case counts whole when it first misses a due date, or else is settled.",
 			ofCases))
 	}
 }
@@ -78,8 +78,8 @@ func countOver(totals report.WorkTotals) int { return totals.Count - totals.InTi
 // writeCompletedWork writes a row for each piece of work.
 func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 	rows := Table{{
-		p.Say("CASE"), p.Say("WORK"), p.Say("RECEIVED"), p.Say("DUE"), p.Say("DONE"),
-		p.Say("work::HELD"), p.Say("ALLOWED"), p.Say("EXCESS"), "",
+		p.Tr("CASE"), p.Tr("WORK"), p.Tr("RECEIVED"), p.Tr("DUE"), p.Tr("DONE"),
+		p.Tr("work::HELD"), p.Tr("ALLOWED"), p.Tr("EXCESS"), "",
 	}}
 	for _, work := range items {
 		did := work.Did
@@ -97,7 +97,7 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 
 		received := view.FormatTime(work.Received, work.Zone)
 		rows.Row(work.Number, did, received, due, done,
-			p.hoursOrDash(&work.Held), p.hoursOrDash(work.Allowed), p.hoursOrDash(&work.Excess), p.workRemark(&work))
+			p.hoursOrDash(&work.Held), p.hoursOrDash(work.Allowed), p.hoursOrDash(&work.Overrun), p.workRemark(&work))
 	}
 	p.Table("", len(rows[0]), rows...)
 }
@@ -106,10 +106,10 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 func (p *Printer) workRemark(work *report.CompletedWork) string {
 	var remarks []string
 	if work.For != nil {
-		remarks = append(remarks, p.Say("for ")+cmp.Or(work.ForName, *work.For))
+		remarks = append(remarks, p.Tr("for ")+cmp.Or(work.ForName, *work.For))
 	}
-	if work.Excess == 0 && work.StepExcess > 0 {
-		remarks = append(remarks, p.Say("no excess of their own, but the step was %s over", p.hoursOrDash(&work.StepExcess)))
+	if work.Overrun == 0 && work.StepOverrun > 0 {
+		remarks = append(remarks, p.Tr("no excess of their own, but the step was %s over", p.hoursOrDash(&work.StepOverrun)))
 	}
 	return strings.Join(remarks, "; ")
 }

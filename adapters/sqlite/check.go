@@ -21,7 +21,7 @@ type strayRow struct {
 // values without an entry or a district, numbers without a case, and gaps in the numbering of definitions.
 func (s *Store) Check(ctx context.Context) error {
 	checks := []struct{ statement, column string }{
-		{sqlStrayRegister, "register.district_id"},
+		{sqlStrayConfigLog, "register.district_id"},
 		{sqlStrayCases, "cases.district_id"},
 		{sqlStrayJournal, "journal.district_id"},
 		{sqlStrayPrivate, "private.seq"},

@@ -86,11 +86,11 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 	}
 
 	// A decision that missed an earlier register change may rest on old posts or calendars, and must be made again.
-	knewRegister, err := b.knewRegister(change, district)
+	knewConfigLog, err := b.knewConfigLog(change, district)
 	if err != nil {
 		return store.Outcome{}, err
 	}
-	if !knewRegister {
+	if !knewConfigLog {
 		return b.conflict(change, district)
 	}
 	return b.compareAndWrite(change, district)
@@ -129,7 +129,7 @@ func (b *batch) compareAndWrite(change *store.Change, district *districtRow) (st
 func (b *batch) conflict(change *store.Change, district *districtRow) (store.Outcome, error) {
 	var seq int64 // stays 0 if the case does not exist
 	_, err := b.get(&seq, sqlSeq, district.ID, change.Row.Case[:])
-	return store.Outcome{Kind: store.Conflict, Seq: seq, Register: district.RegisterSize}, err
+	return store.Outcome{Kind: store.Conflict, Seq: seq, ConfigLog: district.ConfigLogSize}, err
 }
 
 // cachedDistrict returns the district as this batch has left it, or nil if it is unknown.
@@ -171,19 +171,19 @@ func (b *batch) replay(change *store.Change, district *districtRow) (*store.Reco
 	return &first, err
 }
 
-// knewRegister reports whether the decision saw the district's epoch, and every register record made
+// knewConfigLog reports whether the decision saw the district's epoch, and every register record made
 // before its last entry. Most decisions know the whole register, which needs no query.
-func (b *batch) knewRegister(change *store.Change, district *districtRow) (bool, error) {
+func (b *batch) knewConfigLog(change *store.Change, district *districtRow) (bool, error) {
 	if !change.Epoch.Equal(district.EpochAt.Time) {
 		return false, nil
 	}
-	if change.Register >= district.RegisterSize {
-		return change.Register == district.RegisterSize, nil
+	if change.ConfigLog >= district.ConfigLogSize {
+		return change.ConfigLog == district.ConfigLogSize, nil
 	}
 
 	// Records are in order of time, so only the first one that the decision missed needs a look.
 	var firstMissedAt int64
-	if _, err := b.get(&firstMissedAt, sqlRegisterAfter, district.ID, change.Register); err != nil {
+	if _, err := b.get(&firstMissedAt, sqlConfigLogAfter, district.ID, change.ConfigLog); err != nil {
 		return false, err
 	}
 	return firstMissedAt >= change.Row.At.UnixMicro(), nil

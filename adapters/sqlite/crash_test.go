@@ -39,7 +39,7 @@ func crashChild(path string) {
 		fmt.Println("failed", err)
 		os.Exit(1)
 	}
-	err = s.Append(ctx, "d1", 0, []store.RegisterRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}})
+	err = s.Append(ctx, "d1", 0, []store.ConfigLogRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}})
 	if err != nil && !errors.Is(err, store.ErrConflict) {
 		fmt.Println("failed", err)
 		os.Exit(1)

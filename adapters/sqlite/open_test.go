@@ -26,7 +26,7 @@ var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 // enrol gives the district d1 its first record.
 func enrol(t testing.TB, s *Store) {
 	t.Helper()
-	if err := s.Append(ctx, "d1", 0, []store.RegisterRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}); err != nil {
+	if err := s.Append(ctx, "d1", 0, []store.ConfigLogRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -38,7 +38,7 @@ func change(c uuid.UUID, expect int64, command uuid.UUID) store.Change {
 		since = at.Add(-time.Second)
 	}
 	return store.Change{
-		Expect: expect, Since: since, Register: 1,
+		Expect: expect, Since: since, ConfigLog: 1,
 		Row:     store.Row{District: "d1", Case: c, Seq: expect + 1, At: at, Wake: at.Add(time.Hour)},
 		Entries: []store.Record{{Seq: expect + 1, Bytes: bytes.Repeat([]byte{7}, 300), Command: command}},
 	}
@@ -251,7 +251,7 @@ func TestSeveralMayCreateOneFileAtOnce(t *testing.T) {
 			}
 			defer s.Close()
 			name := string(rune('a' + i))
-			if err := s.Append(ctx, name, 0, []store.RegisterRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}); err != nil {
+			if err := s.Append(ctx, name, 0, []store.ConfigLogRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}); err != nil {
 				t.Errorf("append: %v", err)
 			}
 		}()

@@ -35,13 +35,13 @@ const (
 
 	sqlDistrict = `select district_id, name, log_size, register_size, last_at, epoch_at, fence, lease_owner, lease_until
 		from district where name = ?1`
-	sqlNewDistrict  = `insert into district (district_id, name) values (?1, ?2)`
-	sqlGrowLog      = `update district set log_size = ?2, last_at = ?3 where district_id = ?1`
-	sqlGrowRegister = `update district set register_size = ?2, last_at = ?3, epoch_at = ?4 where district_id = ?1`
-	sqlTakeLease    = `update district set fence = ?2, lease_owner = ?3, lease_until = ?4 where district_id = ?1`
+	sqlNewDistrict   = `insert into district (district_id, name) values (?1, ?2)`
+	sqlGrowLog       = `update district set log_size = ?2, last_at = ?3 where district_id = ?1`
+	sqlGrowConfigLog = `update district set register_size = ?2, last_at = ?3, epoch_at = ?4 where district_id = ?1`
+	sqlTakeLease     = `update district set fence = ?2, lease_owner = ?3, lease_until = ?4 where district_id = ?1`
 
-	sqlRegisterAfter = `select at from register where district_id = ?1 and position > ?2 order by position limit 1`
-	sqlNewRegister   = `insert into register (district_id, position, at, kind, hash, bytes) values (?1, ?2, ?3, ?4, ?5, ?6)`
+	sqlConfigLogAfter = `select at from register where district_id = ?1 and position > ?2 order by position limit 1`
+	sqlNewConfigLog   = `insert into register (district_id, position, at, kind, hash, bytes) values (?1, ?2, ?3, ?4, ?5, ?6)`
 
 	sqlSeq       = `select seq from cases where district_id = ?1 and case_id = ?2`
 	sqlCasesByID = `select ` + sqlstore.CaseColumns + `
@@ -147,7 +147,7 @@ const (
 	sqlOtherDefinition = `select count(rules_hash) from definition where procedure = ?1 and version = ?2 and rules_hash <> ?3`
 
 	// These statements of Check scan whole tables.
-	sqlStrayRegister = `select x'' as case_id, position as seq from register
+	sqlStrayConfigLog = `select x'' as case_id, position as seq from register
 		where district_id not in (select district_id from district) order by district_id, position limit 1`
 	sqlStrayCases = `select case_id, seq from cases
 		where district_id not in (select district_id from district) order by district_id, case_id limit 1`

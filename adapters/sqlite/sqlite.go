@@ -276,15 +276,15 @@ func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statemen
 }
 
 type districtRow struct {
-	ID           int64            `db:"district_id"`
-	Name         string           `db:"name"`
-	LogSize      int64            `db:"log_size"`
-	RegisterSize int64            `db:"register_size"`
-	LastAt       sqlstore.Instant `db:"last_at"`
-	EpochAt      sqlstore.Instant `db:"epoch_at"`
-	Fence        int64            `db:"fence"`
-	LeaseOwner   []byte           `db:"lease_owner"`
-	LeaseUntil   sqlstore.Instant `db:"lease_until"`
+	ID            int64            `db:"district_id"`
+	Name          string           `db:"name"`
+	LogSize       int64            `db:"log_size"`
+	ConfigLogSize int64            `db:"register_size"`
+	LastAt        sqlstore.Instant `db:"last_at"`
+	EpochAt       sqlstore.Instant `db:"epoch_at"`
+	Fence         int64            `db:"fence"`
+	LeaseOwner    []byte           `db:"lease_owner"`
+	LeaseUntil    sqlstore.Instant `db:"lease_until"`
 }
 
 // district reads a district's row, which cannot change until the transaction ends.

@@ -58,7 +58,7 @@ func showGuide(req *ui.Request) error {
 		return err
 	}
 
-	page := guidePage{Layout: req.NewPublicLayout(req.Say("Guide")), Body: guide.Body, HasDocs: req.Docs != nil}
+	page := guidePage{Layout: req.NewPublicLayout(req.Tr("Guide")), Body: guide.Body, HasDocs: req.Docs != nil}
 	return req.Render(http.StatusOK, "guide.html", page)
 }
 

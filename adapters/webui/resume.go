@@ -25,7 +25,7 @@ import (
 
 // Limits on the forms that wait for a sign-in. No one officer can use up the shared capacity.
 const (
-	savedFormLife     = time.Hour
+	savedFormLifetime = time.Hour
 	maxSavedBytes     = 4 * maxOwnSavedBytes
 	maxOwnSavedBytes  = forms.MaxFileBytes + forms.MaxTextBytes
 	maxOwnSavedForms  = 16
@@ -154,7 +154,7 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 func (h *savedForms) reserve(token string, form *savedForm) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	maps.DeleteFunc(h.byToken, func(_ string, old *savedForm) bool { return time.Since(old.at) > savedFormLife })
+	maps.DeleteFunc(h.byToken, func(_ string, old *savedForm) bool { return time.Since(old.at) > savedFormLifetime })
 
 	var allBytes, ownBytes, ownForms int64
 	for _, old := range h.byToken {
@@ -180,7 +180,7 @@ func (h *savedForms) take(token string, who view.Identity) *savedForm {
 	defer h.mu.Unlock()
 
 	form := h.byToken[token]
-	if form == nil || form.owner != h.ownerOf(who) || time.Since(form.at) > savedFormLife {
+	if form == nil || form.owner != h.ownerOf(who) || time.Since(form.at) > savedFormLifetime {
 		return nil
 	}
 	delete(h.byToken, token)

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/sla"
@@ -128,17 +129,17 @@ type naiveCase struct {
 	hasOwnWord     bool                 // somebody other than the applicant or the parent postponed a due date
 	isDropped      bool                 // somebody other than the applicant ended it without a decision
 	hasSimilar     bool                 // the opening recorded a similar case that it does not follow
-	firstPromised  map[string]time.Time // the earliest due date of each timer, also in earlier cases
+	originalDue    map[string]time.Time // the earliest due date of each timer, also in earlier cases
 	legal          map[string]time.Time // the last one
 	worked         []time.Time          // when officers made entries
 }
 
 func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 	c.runs = map[[2]any]sla.Timer{}
-	c.firstPromised, c.legal = map[string]time.Time{}, map[string]time.Time{}
+	c.originalDue, c.legal = map[string]time.Time{}, map[string]time.Time{}
 	for e, err := range audit.For(eng.Operator()).Journal(t.Context(), id, 0) {
 		check(t, err)
-		if visit := c.Visit; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
+		if visit := c.StepTimer; e.Kind.ChangesState() && c.Started() && c.Wait == "" {
 			visit.Pauses, visit.Stopped = slices.Clone(visit.Pauses), e.EffectiveAt()
 			c.steps = append(c.steps, visit)
 		}
@@ -161,32 +162,32 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 	}
 	c.noteLeave(t, eng, c.now)
 	shown, err := eng.Operator().Case(t.Context(), id)
-	if check(t, err); shown.Settled != nil {
-		c.settled = *shown.Settled
+	if check(t, err); shown.Resolved != nil {
+		c.settled = *shown.Resolved
 	}
 	c.calendar, err = eng.Operator().InDistrict(c.District).Calendar(t.Context(), "")
 	check(t, err)
 }
 
 // noteDueDates notes what an entry, which has been applied, did to the due dates, and on whose word.
-func (c *naiveCase) noteDueDates(e *casefile.Entry) {
-	isOwnWord := !e.IsFromParent() && (e.Actor != casefile.Applicant || e.Channel == casefile.ChannelReceipt)
+func (c *naiveCase) noteDueDates(e *journal.Entry) {
+	isOwnWord := !e.IsFromParent() && (e.Actor != journal.Applicant || e.Channel == journal.ChannelReceipt)
 	if e.Outcome != "" {
 		c.isDropped = isOwnWord && e.Outcome != procedure.Done && e.Outcome != procedure.Refused
 	}
-	if e.Kind == casefile.Opened {
-		for _, earlier := range c.Predecessor.FirstPromises {
-			c.firstPromised[earlier.Timer] = earlier.Due
+	if e.Kind == journal.Opened {
+		for _, earlier := range c.Predecessor.OriginalDues {
+			c.originalDue[earlier.Timer] = earlier.Due
 			c.hasOwnWord = true
 		}
 	}
 
 	for _, k := range c.Timers {
-		c.firstPromised[k.Name] = calendar.Sooner(c.firstPromised[k.Name], calendar.Sooner(k.FirstDue, k.Due))
-		isLater := k.Due.After(cmp.Or(c.legal[k.Name], k.FirstDue)) || e.Kind == casefile.Recomputed
+		c.originalDue[k.Name] = calendar.Earliest(c.originalDue[k.Name], calendar.Earliest(k.FirstDue, k.Due))
+		isLater := k.Due.After(cmp.Or(c.legal[k.Name], k.FirstDue)) || e.Kind == journal.Recomputed
 		// A move from one wait into another shows no new date, and whoever ends the second cannot vouch for the first.
 		before := c.runs[[2]any{k.Name, k.Run}]
-		joinsWaits := e.Kind == casefile.Moved && before.Paused() && k.Paused()
+		joinsWaits := e.Kind == journal.Moved && before.Paused() && k.Paused()
 		c.hasOwnWord = c.hasOwnWord || (isOwnWord && (isLater || joinsWaits))
 		c.legal[k.Name] = cmp.Or(k.Due, c.legal[k.Name])
 	}
@@ -197,13 +198,13 @@ func (c *naiveCase) noteDueDates(e *casefile.Entry) {
 func (c *naiveCase) needsOwnWord() bool {
 	end := cmp.Or(c.settled, c.now)
 	return slices.ContainsFunc(c.Timers, func(k sla.Timer) bool {
-		return !k.Expired && (end.After(c.legal[k.Name]) || (c.hasOwnWord && end.After(c.firstPromised[k.Name])))
+		return !k.Expired && (end.After(c.legal[k.Name]) || (c.hasOwnWord && end.After(c.originalDue[k.Name])))
 	})
 }
 
 // isJustAfterCutOff reports whether the case was opened in the half hour after the cut-off of one of its limits.
 func (c *naiveCase) isJustAfterCutOff() bool {
-	return slices.ContainsFunc(slices.Concat(c.Timers, c.steps, []sla.Timer{c.Visit}), func(k sla.Timer) bool {
+	return slices.ContainsFunc(slices.Concat(c.Timers, c.steps, []sla.Timer{c.StepTimer}), func(k sla.Timer) bool {
 		delay := c.Opened.Sub(c.calendar.Zone().At(c.calendar.DateOf(c.Opened), k.Limit.CutOff))
 		return k.Limit.CutOff > 0 && delay >= 0 && delay < 30*time.Minute
 	})
@@ -220,9 +221,9 @@ func (c *naiveCase) noteLeave(t *testing.T, eng *engine.Engine, until time.Time)
 	check(t, err)
 	for at := c.At; at.Before(until); at = at.Add(time.Hour) {
 		staff := rosters[c.District].Timeline.At(at)
-		officers := []string{c.Holder.Officer}
-		if c.Holder.Officer == "" {
-			officers = staff.OfficersInRole(c.Holder.Unit, c.Holder.Role)
+		officers := []string{c.Assignee.Officer}
+		if c.Assignee.Officer == "" {
+			officers = staff.OfficersInRole(c.Assignee.Unit, c.Assignee.Role)
 		}
 
 		isAway := func(officer string) bool { return !staff.AwayUntil(officer, at).IsZero() }
@@ -265,7 +266,7 @@ func (c *naiveCase) mayGain(kind auditview.Check, national *calendar.Calendar) b
 		return len(national.Hours(date)) > 0 && len(c.calendar.Hours(date)) == 0
 	}
 	switch kind {
-	case auditview.CheckFirstPromise:
+	case auditview.CheckOriginalDue:
 		return c.Parent.Case == "" && (c.isDropped || c.needsOwnWord())
 	case auditview.CheckOwnWord:
 		return c.Parent.Case != "" && c.needsOwnWord()
@@ -277,7 +278,7 @@ func (c *naiveCase) mayGain(kind auditview.Check, national *calendar.Calendar) b
 		if slices.ContainsFunc(c.worked, isClosed) {
 			return true
 		}
-		return !c.Ended() && isLate(c.Visit) || len(c.Timers) == 0 && slices.ContainsFunc(c.steps, isLate)
+		return !c.Ended() && isLate(c.StepTimer) || len(c.Timers) == 0 && slices.ContainsFunc(c.steps, isLate)
 	case auditview.CheckLeave:
 		return c.hasWorkOnLeave || (c.waitedOnLeave && c.HasMissedLimit())
 	}

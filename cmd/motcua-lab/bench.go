@@ -17,8 +17,8 @@ import (
 func benchCmd(app *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: app.Say("Measure the engine's speed against the database's own limit"),
-		Long: app.Say(`Measure the whole engine (guards, timers, hash chain) on SQLite and PostgreSQL, and compare it with
+		Short: app.Tr("Measure the engine's speed against the database's own limit"),
+		Long: app.Tr(`Measure the whole engine (guards, timers, hash chain) on SQLite and PostgreSQL, and compare it with
 the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
 Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
 
@@ -64,13 +64,13 @@ type benchFlags struct {
 func defaultBenchFlags() *benchFlags {
 	return &benchFlags{
 		Options: bench.Options{
-			Time:    time.Second,
-			Rounds:  3,
-			Cases:   9000,
-			Program: "motcua",
-			Pending: 1_000_000,
-			Storm:   100_000,
-			Sealed:  10_000_000,
+			Time:         time.Second,
+			Rounds:       3,
+			Cases:        9000,
+			Program:      "motcua",
+			Pending:      1_000_000,
+			Storm:        100_000,
+			Checkpointed: 10_000_000,
 		},
 		storeList:    "sqlite,postgres",
 		districtList: "1,20,200",
@@ -96,7 +96,7 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	// A district has 9,999 case numbers a day. At 20 entries a case, the upper bound takes 9,000 of them, and leaves
 	// enough for the 600 cases that the measurement of the seal adds.
 	flags.Range(&b.Audit, 400, 180_000, "--audit N", "Measure only the audit of a ward with N entries, and then its seal")
-	flags.Range(&b.Sealed, 0, cli.Unlimited, "--sealed N", "With --audit, lengthen the log to N entries before it is sealed")
+	flags.Range(&b.Checkpointed, 0, cli.Unlimited, "--checkpointed N", "With --audit, lengthen the log to N entries before it is sealed")
 	flags.Add(&b.Subscriber, "--subscriber", "Measure only a subscription: what it costs the moves, and how soon its handler is called")
 
 	flags.Add(&b.withTimers, "--timers", "Also measure timers")
@@ -202,7 +202,7 @@ func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, e
 }
 
 func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
-	bar := a.Progress(-1, a.Say("Measuring"))
+	bar := a.Progress(-1, a.Tr("Measuring"))
 	defer bar.Done()
 	o.Progress = bar.Update
 	r, err := bench.Run(ctx, o)

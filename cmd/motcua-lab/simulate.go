@@ -18,7 +18,7 @@ import (
 // simulate is `motcua-lab simulate`.
 type simulate struct {
 	a                *cli.App
-	framework        *finding.Framework
+	indicatorSet     *finding.IndicatorSet
 	seed             uint64
 	weeks, daily     int
 	rate, runs       int
@@ -29,8 +29,8 @@ type simulate struct {
 func simulateCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "simulate",
-		Short: a.Say("Simulate a city with planted delays and loops, and score what is found"),
-		Long: a.Say(`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
+		Short: a.Tr("Simulate a city with planted delays and loops, and score what is found"),
+		Long: a.Tr(`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
 passed back and forth, left idle, or with their timers paused. As many other cases are controls, in
 which correct work looks similar: leave with a substitute, a lawful transfer, a real withdrawal.
 
@@ -69,18 +69,18 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 
 // completeIndicator gives the shell the values of --only.
 func completeIndicator(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	framework, err := report.Framework("")
+	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
-	return scorableIndicators(framework), cobra.ShellCompDirectiveNoFileComp
+	return scorableIndicators(indicatorSet), cobra.ShellCompDirectiveNoFileComp
 }
 
 func (s *simulate) check() (err error) {
-	if s.framework, err = report.Framework(""); err != nil {
+	if s.indicatorSet, err = report.IndicatorSet(""); err != nil {
 		return err
 	}
-	known := scorableIndicators(s.framework)
+	known := scorableIndicators(s.indicatorSet)
 	switch {
 	case s.runs > 1 && (!s.score || s.keep):
 		return cli.BadInput("--runs above 1 requires --score and cannot be used with --db")
@@ -94,7 +94,7 @@ func (s *simulate) check() (err error) {
 // run simulates the cities one after another and prints the sum.
 func (s *simulate) run(ctx context.Context) error {
 	var sum outcome
-	bar := s.a.Progress(int64(7*s.weeks*s.runs), s.a.Say("Simulating"))
+	bar := s.a.Progress(int64(7*s.weeks*s.runs), s.a.Tr("Simulating"))
 	defer bar.Done()
 	for n := range s.runs {
 		one, err := s.runCity(ctx, s.seed+uint64(n), func(day int) { bar.Set(7*s.weeks*n + day) })

@@ -25,11 +25,11 @@ import (
 // simulation runs a city in memory.
 func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	t.Helper()
-	framework, err := report.Framework("")
+	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &simulate{a: &cli.App{}, framework: framework, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
+	s := &simulate{a: &cli.App{}, indicatorSet: indicatorSet, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
 	if seeds() > 1 {
 		s.weeks = 9 // two periods of each habit, of which none spans two quarters
 	}
@@ -152,7 +152,7 @@ func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
 // mistakes and controls.
 func TestSimulatedHonestCity(t *testing.T) {
 	testenv.NeedFull(t)
-	framework, err := report.Framework("")
+	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,7 +172,7 @@ func TestSimulatedHonestCity(t *testing.T) {
 		}
 		controls := 0
 		for _, x := range one.card.scores {
-			if controls += x.Controls; x.Planted > 0 && framework.Indicator(x.Indicator).Severity == finding.Serious {
+			if controls += x.Controls; x.Planted > 0 && indicatorSet.Indicator(x.Indicator).Severity == finding.Serious {
 				t.Errorf("seed %d: somebody did %s", seed+1, x.Indicator)
 			}
 		}
@@ -190,12 +190,12 @@ func TestSimulatedHonestCity(t *testing.T) {
 // Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
 func TestSimulatedDisruptions(t *testing.T) {
 	testenv.NeedFull(t)
-	framework, err := report.Framework("")
+	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, rate := range []int{0, 30} {
-		s := &simulate{a: &cli.App{}, framework: framework, weeks: 8, rate: rate}
+		s := &simulate{a: &cli.App{}, indicatorSet: indicatorSet, weeks: 8, rate: rate}
 		var sum outcome
 		for seed := range seeds() {
 			one, err := s.runDistricts(t.Context(), city.DisruptedDistricts(), uint64(seed+1), nil)

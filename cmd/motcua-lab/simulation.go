@@ -44,7 +44,7 @@ func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (out
 		return outcome{}, err
 	}
 	files = append(files, city.ScenarioDistrict())
-	files = append(files, city.HabitDistricts(s.framework, s.only)...)
+	files = append(files, city.HabitDistricts(s.indicatorSet, s.only)...)
 	if s.only == "" {
 		files = append(files, city.DisruptedDistricts()...)
 	}
@@ -100,13 +100,13 @@ func (s *simulate) scoredIndicators() []string {
 	if s.only != "" {
 		return []string{s.only}
 	}
-	return scorableIndicators(s.framework)
+	return scorableIndicators(s.indicatorSet)
 }
 
 // scorableIndicators returns the indicators whose findings can be right or wrong: those about cases and those about
 // offices.
-func scorableIndicators(framework *finding.Framework) []string {
-	return append(framework.CaseIndicators(), framework.OfficeIndicators()...)
+func scorableIndicators(indicatorSet *finding.IndicatorSet) []string {
+	return append(indicatorSet.CaseIndicators(), indicatorSet.OfficeIndicators()...)
 }
 
 // allFindings returns the findings of every district, about cases and about offices.

@@ -57,7 +57,7 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 	for i := range found {
 		at := slices.IndexFunc(list, func(t findingCount) bool { return t.Indicator == found[i].Indicator })
 		if at < 0 {
-			x := s.framework.Indicator(found[i].Indicator)
+			x := s.indicatorSet.Indicator(found[i].Indicator)
 			list = append(list, findingCount{Indicator: x.ID, Title: x.Title.In(s.a.Lang), Severity: x.Severity})
 			at = len(list) - 1
 		}
@@ -72,13 +72,13 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 // Text returns the scores, or the findings if there are none.
 func (s summary) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
-	p.Line("%s", p.Say("Simulated city, seed %d, %d weeks: %d cases, %d commands.\n",
+	p.Line("%s", p.Tr("Simulated city, seed %d, %d weeks: %d cases, %d commands.\n",
 		s.Seed, s.Weeks, s.Cases, s.Commands))
 	if s.Detectors != nil {
 		printScores(p, s.Detectors)
 	} else {
 		var t render.Table
-		t.Row(p.Say("found"), "", p.Say("times"))
+		t.Row(p.Tr("found"), "", p.Tr("times"))
 		for _, x := range s.Findings {
 			t.Row(x.Indicator, x.Title, strconv.Itoa(x.Found))
 		}
@@ -88,11 +88,11 @@ func (s summary) Text(lang i18n.Lang) string {
 }
 
 func printScores(p *render.Printer, scores []indicatorScore) {
-	p.Line("%s\n", p.Say("Planted: simulated misconduct. Controls: correct work that looks like it. Ambiguous: undecidable, so not counted."))
+	p.Line("%s\n", p.Tr("Planted: simulated misconduct. Controls: correct work that looks like it. Ambiguous: undecidable, so not counted."))
 
 	var table render.Table
-	table.Row(p.Say("indicator"), p.Say("planted"), p.Say("controls"), p.Say("ambiguous"), p.Say("found"),
-		p.Say("right"), p.Say("wrong"), p.Say("missed"), p.Say("precision"), p.Say("recall"))
+	table.Row(p.Tr("indicator"), p.Tr("planted"), p.Tr("controls"), p.Tr("ambiguous"), p.Tr("found"),
+		p.Tr("right"), p.Tr("wrong"), p.Tr("missed"), p.Tr("precision"), p.Tr("recall"))
 	for _, s := range scores {
 		counts := []int{s.Planted, s.Controls, s.Ambiguous, s.Found, s.TruePositives, s.FalsePositives, s.FalseNegatives}
 		row := []string{s.Indicator}

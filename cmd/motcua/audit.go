@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
 	"github.com/motcua/motcua/engine/i18n"
@@ -23,8 +23,8 @@ import (
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(app *app) *cobra.Command {
-	cmd := cli.Group("audit", app.Say("Replay, seal, prove and export the journals"),
-		auditReplayCmd(app), auditSealCmd(app), auditWitnessCmd(app),
+	cmd := cli.Group("audit", app.Tr("Replay, seal, prove and export the journals"),
+		auditReplayCmd(app), auditCheckpointCmd(app), auditWitnessCmd(app),
 		auditProveCmd(app), auditVerifyCmd(app), auditExportCmd(app))
 
 	// Drop the locales of MOTCUA_LOCALES. An auditor trusts nobody, and an override could word
@@ -36,30 +36,30 @@ func auditCmd(app *app) *cobra.Command {
 // auditReplay is `motcua audit replay`.
 type auditReplay struct {
 	*app
-	sealFolder, until string
-	accepted          []string // the codes of restores whose losses the auditor accepts
-	calendar          string   // the reference for the calendars of the districts
-	ref               string   // the only case to replay, or ""
-	period            view.Period
-	showsDetails      bool
+	checkpointFolder, until string
+	accepted                []string // the codes of restores whose losses the auditor accepts
+	calendar                string   // the reference for the calendars of the districts
+	ref                     string   // the only case to replay, or ""
+	period                  view.Period
+	showsDetails            bool
 }
 
 func auditReplayCmd(app *app) *cobra.Command {
 	replay := &auditReplay{app: app}
 	cmd := &cobra.Command{
 		Use:   "replay",
-		Short: app.Say("Replay all journals and report the first entry that does not match"),
-		Long: app.Say(`Replay every journal and compare the result with the stored data. This shows that the database is
+		Short: app.Tr("Replay all journals and report the first entry that does not match"),
+		Long: app.Tr(`Replay every journal and compare the result with the stored data. This shows that the database is
 consistent, but not that its history is the original one.
 
-To detect history that was rewritten, truncated or backdated, add --seals. The command then also
+To detect history that was rewritten, truncated or backdated, add --checkpoints. The command then also
 compares the database with the seals (signed checkpoints) that motcua audit witness has saved.
 
 The exit status is 1 if anything does not match, or an attachment is missing. It is 4 if a restore lost
 sealed entries and you have not accepted that restore with --accept.`),
 		Example: `  motcua audit replay
   motcua audit replay --case 0001
-  motcua audit replay --db audit.db --seals seals`,
+  motcua audit replay --db audit.db --checkpoints checkpoints`,
 		Args: cobra.NoArgs,
 		RunE: replay.run,
 	}
@@ -67,7 +67,7 @@ sealed entries and you have not accepted that restore with --accept.`),
 	flags := app.Flags(cmd)
 	flags.Add(&replay.showsDetails, "--details", "List every district, and everything that is to be explained")
 	flags.Add((*string)(&replay.period), "--period PERIOD", "Count first promises and findings for the cases received in this period, such as 2026-03 or 2026-Q1")
-	flags.Add(&replay.sealFolder, "--seals FOLDER", "Compare the database with the seals in this folder")
+	flags.Add(&replay.checkpointFolder, "--checkpoints FOLDER", "Compare the database with the seals in this folder")
 	flags.Add(&replay.until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
 	flags.Add(&replay.accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")
 	flags.Add(&replay.calendar, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
@@ -83,8 +83,8 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 	if r.ref == "" {
 		return r.replayAll(cmd.Context())
 	}
-	if r.sealFolder != "" || r.until != "" || len(r.accepted) > 0 {
-		return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --seals FOLDER")
+	if r.checkpointFolder != "" || r.until != "" || len(r.accepted) > 0 {
+		return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --checkpoints FOLDER")
 	}
 
 	replayOne := r.query(new(""), func(ctx context.Context, s *session, _ []string) error {
@@ -95,12 +95,12 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 
 // replayAll audits the whole database.
 func (r *auditReplay) replayAll(ctx context.Context) error {
-	seals, err := openSeals(r.sealFolder)
+	checkpoints, err := openCheckpoints(r.checkpointFolder)
 	if err != nil {
 		return err
 	}
 	if r.until != "" {
-		if seals, err = r.receivedUntil(ctx, seals, r.until); err != nil {
+		if checkpoints, err = r.receivedUntil(ctx, checkpoints, r.until); err != nil {
 			return err
 		}
 	}
@@ -131,10 +131,10 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	defer stop()
 	go server.PaceCollector(ctx)
 
-	bar := r.Progress(progressSteps, r.Say("Auditing"))
+	bar := r.Progress(progressSteps, r.Tr("Auditing"))
 	result, err := audit.Replay(ctx, st, audit.Options{
 		Attachments: attachments,
-		Seals:       seals,
+		Checkpoints: checkpoints,
 		Calendars:   calendars,
 		Period:      r.period,
 		Progress:    func(done, of int64) { bar.Set(int(progressSteps * float64(done) / float64(of))) },
@@ -143,21 +143,21 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return r.report(result, seals != nil)
+	return r.report(result, checkpoints != nil)
 }
 
 // report applies --accept to the result of an audit and prints it. The error sets the exit status.
-func (r *auditReplay) report(result auditview.Audit, hasSeals bool) error {
+func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error {
 	result, unknownCodes := result.Accept(r.accepted...)
 	isConsistent := result.FirstDiscrepancy == nil
 
 	// Any other discrepancy may have stopped the audit before it listed all losses, so a code may only seem unknown.
 	if len(unknownCodes) > 0 && (isConsistent || result.IsLost()) {
-		fmt.Fprint(r.Err, r.Say("No restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
+		fmt.Fprint(r.Err, r.Tr("No restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
 	}
 	// Without this notice, an auditor who gave --seals would take the pass for a check against them.
-	if hasSeals && isConsistent && result.Seals == nil {
-		fmt.Fprintln(r.Err, r.Say("None of the seals was of use: they were received after --until, or a restore has broken them."))
+	if hasCheckpoints && isConsistent && result.Checkpoints == nil {
+		fmt.Fprintln(r.Err, r.Tr("None of the seals was of use: they were received after --until, or a restore has broken them."))
 	}
 
 	var shown any = render.AuditSummary{Audit: result, DetailsOption: "--details"}
@@ -206,13 +206,13 @@ func replayCase(ctx context.Context, s *session, ref string, period view.Period)
 	return auditFailure(result.Audit)
 }
 
-// openSeals returns the seals in the folder of --seals, which must have some, or nil without the flag.
-func openSeals(dir string) (seal.Archive, error) {
+// openCheckpoints returns the seals in the folder of --seals, which must have some, or nil without the flag.
+func openCheckpoints(dir string) (checkpoint.Archive, error) {
 	if dir == "" {
 		return nil, nil
 	}
 
-	archive := folder.Seals(dir)
+	archive := folder.Checkpoints(dir)
 	districts, err := archive.Districts()
 	if err != nil {
 		return nil, cli.ReadError(dir, err)
@@ -224,10 +224,10 @@ func openSeals(dir string) (seal.Archive, error) {
 }
 
 // receivedUntil applies the flag --until.
-func (a *app) receivedUntil(ctx context.Context, seals seal.Archive, until string) (seal.Archive, error) {
-	if seals == nil {
-		return nil, cli.MissingFlag("--seals")
+func (a *app) receivedUntil(ctx context.Context, checkpoints checkpoint.Archive, until string) (checkpoint.Archive, error) {
+	if checkpoints == nil {
+		return nil, cli.MissingFlag("--checkpoints")
 	}
 	at, err := timetext.ParseAsOf(until, a.storeZone(ctx))
-	return seal.Until(seals, at), err
+	return checkpoint.Until(checkpoints, at), err
 }

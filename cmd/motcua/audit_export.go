@@ -28,13 +28,13 @@ func auditExportCmd(app *app) *cobra.Command {
 	export := &auditExport{app: app, format: "xes", out: "-"}
 	cmd := &cobra.Command{
 		Use:   "export",
-		Short: app.Say("Export the journals as XES or OCEL 2.0 for process mining"),
-		Long: app.Say(`Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0
+		Short: app.Tr("Export the journals as XES or OCEL 2.0 for process mining"),
+		Long: app.Tr(`Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0
 (JSON). The export reflects the moment at which it starts. It omits field values, attachments and
 applicants. If the file name ends in .gz, the file is compressed.
 
 The actor and the holder are separate attributes. org:resource is the officer who acted. org:group,
-org:role and motcua:holder are the unit, role and officer that hold the case after the entry; an ended
+org:role and motcua:assignee are the unit, role and officer that hold the case after the entry; an ended
 case keeps its last holder. The ids of units and officers are prefixed with their district.
 While a case is at another office, org:group is that office, and the role and the officer are those
 that follow it up.
@@ -65,7 +65,7 @@ func (x *auditExport) check(*cobra.Command, []string) error {
 }
 
 func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
-	bar := x.Progress(-1, x.Say("Exporting"))
+	bar := x.Progress(-1, x.Tr("Exporting"))
 	defer bar.Done()
 
 	export, err := x.selectCases(ctx, s)

@@ -17,7 +17,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -41,12 +41,12 @@ type circulation struct {
 }
 
 // count adds the journal of a case. It reads only the entries that record a handover.
-func (c *circulation) count(district string, journal []casefile.Entry) {
+func (c *circulation) count(district string, journalEntries []journal.Entry) {
 	c.Cases++
-	c.Events += len(journal)
-	path := []string{journal[0].Holder.Party()}
-	for _, e := range journal {
-		if e.Handover == (casefile.Handover{}) || e.Kind == casefile.RefusedByPolicy {
+	c.Events += len(journalEntries)
+	path := []string{journalEntries[0].Assignee.Party()}
+	for _, e := range journalEntries {
+		if e.Handover == (journal.Handover{}) || e.Kind == journal.RefusedByPolicy {
 			continue
 		}
 		c.Handovers++
@@ -75,14 +75,14 @@ func readJournals(t *testing.T, db string) (c circulation, secrets [][]byte) {
 		rows, err := st.List(ctx, store.Query{District: d.Name, Limit: 10_000})
 		must(t, err)
 		for _, row := range rows {
-			var journal []casefile.Entry
+			var journalEntries []journal.Entry
 			for rec, err := range st.Journal(ctx, d.Name, row.Case, 0) {
 				must(t, err)
-				_, e, err := casefile.DecodeEntry(rec.Bytes)
+				_, e, err := journal.DecodeEntry(rec.Bytes)
 				must(t, err)
-				journal = append(journal, e)
+				journalEntries = append(journalEntries, e)
 			}
-			c.count(d.Name, journal)
+			c.count(d.Name, journalEntries)
 			private, err := store.PrivateOf(ctx, st, d.Name, row.Case)
 			must(t, err)
 			for _, p := range private {

@@ -19,16 +19,16 @@ func auditProveCmd(app *app) *cobra.Command {
 	var options audit.ProofOptions
 	cmd := &cobra.Command{
 		Use:   "prove CASE",
-		Short: app.Say("Write a proof of one case that a court can check"),
-		Long: app.Say(`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
+		Short: app.Tr("Write a proof of one case that a court can check"),
+		Long: app.Tr(`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
 case's journal, a seal that covers the journal, the procedure and the calendar. It contains nothing
 about other cases, and only the personal values that you name with --value.
 
-With --seals, the proof uses the earliest saved seal that covers the whole case.`),
-		Example: "  motcua audit prove 0001 --seals seals\n  motcua audit prove 0001 --value applicant --value reason --out proof.json",
+With --checkpoints, the proof uses the earliest saved seal that covers the whole case.`),
+		Example: "  motcua audit prove 0001 --checkpoints checkpoints\n  motcua audit prove 0001 --value applicant --value reason --out proof.json",
 		Args:    cobra.ExactArgs(1),
 		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) (err error) {
-			if options.Seals, err = openSeals(folder); err != nil {
+			if options.Checkpoints, err = openCheckpoints(folder); err != nil {
 				return err
 			}
 			proof, err := audit.For(s.Client).Prove(ctx, args[0], options)
@@ -54,7 +54,7 @@ With --seals, the proof uses the earliest saved seal that covers the whole case.
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&folder, "--seals FOLDER", "Use a seal in this folder (default: the district's seal as it is now)")
+	flags.Add(&folder, "--checkpoints FOLDER", "Use a seal in this folder (default: the district's seal as it is now)")
 	flags.Add(&options.Values, "--value NAME", "Disclose this personal value: a field, a document, reason or applicant")
 	flags.Add(&out, "--out FILE", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
 	return cmd
@@ -75,19 +75,19 @@ func auditVerifyCmd(app *app) *cobra.Command {
 	var folder string
 	cmd := &cobra.Command{
 		Use:     "verify FILE",
-		Short:   app.Say("Check the proof of a case offline, without a database"),
-		Example: "  motcua audit verify proof.json\n  motcua audit verify proof.json --seals seals",
+		Short:   app.Tr("Check the proof of a case offline, without a database"),
+		Example: "  motcua audit verify proof.json\n  motcua audit verify proof.json --checkpoints checkpoints",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(_ *cobra.Command, args []string) error { return app.verifyProof(args[0], folder) },
 	}
 
-	app.Flags(cmd).Add(&folder, "--seals FOLDER", "Require the proof's seal to be in this folder")
+	app.Flags(cmd).Add(&folder, "--checkpoints FOLDER", "Require the proof's seal to be in this folder")
 	return cmd
 }
 
-// verifyProof checks the proof in a file, and prints the result. sealFolder may be "".
-func (a *app) verifyProof(file, sealFolder string) error {
-	seals, err := openSeals(sealFolder)
+// verifyProof checks the proof in a file, and prints the result. checkpointFolder may be "".
+func (a *app) verifyProof(file, checkpointFolder string) error {
+	checkpoints, err := openCheckpoints(checkpointFolder)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (a *app) verifyProof(file, sealFolder string) error {
 
 	// A proof that fails the check is reported in doc. An error means that the file is no proof at all, or that the
 	// seals cannot be read, so it is bad input and not a verdict.
-	doc, err := audit.VerifyProof(proof, seals)
+	doc, err := audit.VerifyProof(proof, checkpoints)
 	if err != nil {
 		return cli.BadInput("%s: %v", file, err)
 	}

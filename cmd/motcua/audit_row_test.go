@@ -165,15 +165,15 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 
 func TestAuditNamesTheRecordThatDoesNotFit(t *testing.T) {
 	d := newDesk(t)
-	register := d.query("select bytes from register order by position")
-	prev := sha256.Sum256([]byte(register[0]))
+	configLog := d.query("select bytes from register order by position")
+	prev := sha256.Sum256([]byte(configLog[0]))
 	other := prev
 	other[0] ^= 1
-	second := []byte(strings.Replace(register[1], string(prev[:]), string(other[:]), 1))
+	second := []byte(strings.Replace(configLog[1], string(prev[:]), string(other[:]), 1))
 	hash := sha256.Sum256(second)
 	status, v, _ := d.auditTampered("update register set bytes = ?, hash = ? where position = 2", second, hash[:])
-	if bad, _ := v["first_bad"].(map[string]any); status != 1 || bad["seq"] != 2.0 || len(register) < 3 {
-		t.Errorf("of %d records: exit %d, %v", len(register), status, v)
+	if bad, _ := v["first_bad"].(map[string]any); status != 1 || bad["seq"] != 2.0 || len(configLog) < 3 {
+		t.Errorf("of %d records: exit %d, %v", len(configLog), status, v)
 	}
 }
 

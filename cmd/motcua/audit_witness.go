@@ -22,7 +22,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -41,24 +41,24 @@ func auditWitnessCmd(app *app) *cobra.Command {
 	witness := &witness{app: app, every: time.Hour}
 	cmd := &cobra.Command{
 		Use:   "witness [FILE...]",
-		Short: app.Say("Collect seals every hour, and check each against the previous seal"),
-		Long: app.Say(`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
+		Short: app.Tr("Collect seals every hour, and check each against the previous seal"),
+		Long: app.Tr(`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
 on a machine of an independent office, such as the inspectorate.
 
-The witness fetches seals from a server (--from), reads FILEs that motcua audit seal printed (- is
+The witness fetches seals from a server (--from), reads FILEs that motcua audit checkpoint printed (- is
 standard input), or otherwise reads --db. It saves each seal in a file named after the time of receipt
 on this machine's clock. Use a separate folder for each database.
 
 If a seal contradicts an earlier seal, the witness reports it at once and saves it too. The exit status
 is then 1. It is 3 if a seal could not be fetched.`),
-		Example: `  motcua audit witness --seals seals --from https://motcua.example.vn
-  motcua audit witness --seals seals --once --db motcua.db
-  motcua audit witness --seals seals today.txt`,
+		Example: `  motcua audit witness --checkpoints checkpoints --from https://motcua.example.vn
+  motcua audit witness --checkpoints checkpoints --once --db motcua.db
+  motcua audit witness --checkpoints checkpoints today.txt`,
 		RunE: func(cmd *cobra.Command, files []string) error { return witness.run(cmd.Context(), files) },
 	}
 
 	flags := app.Flags(cmd)
-	flags.Require(&witness.folder, "--seals FOLDER", "Keep the seals in this folder")
+	flags.Require(&witness.folder, "--checkpoints FOLDER", "Keep the seals in this folder")
 	flags.Add(&witness.from, "--from URL", "Fetch seals from the server at this URL; no sign-in is needed")
 	flags.Add(&witness.once, "--once", "Fetch seals once, then exit")
 	flags.Add(&witness.every, "--every DURATION", "Wait this long between rounds")
@@ -100,7 +100,7 @@ func (w *witness) collect(ctx context.Context, files []string) error {
 	if server == nil || (server.Scheme != "https" && server.Scheme != "http") {
 		return cli.BadInput("--from must look like https://host")
 	}
-	return w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, sealServer{server}) })
+	return w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, checkpointServer{server}) })
 }
 
 // repeat runs one round with --once. Otherwise it runs rounds until it is stopped, also after a round has failed.
@@ -129,10 +129,10 @@ func (w *witness) repeat(ctx context.Context, round func(context.Context) error)
 	}
 }
 
-// sealSource is an engine's sealer, or a server in front of one.
-type sealSource interface {
-	Logs(ctx context.Context) (audit.SealedLogs, error)
-	Seal(ctx context.Context, district string, since audit.SealSizes) (audit.Seal, error)
+// checkpointSource is an engine's sealer, or a server in front of one.
+type checkpointSource interface {
+	Logs(ctx context.Context) (audit.CheckpointedLogs, error)
+	Checkpoint(ctx context.Context, district string, since audit.CheckpointSizes) (audit.Checkpoint, error)
 }
 
 // takeFromDatabase opens the database anew for each round, because the file may have been replaced.
@@ -142,18 +142,18 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 		return err
 	}
 	defer s.close()
-	return w.take(ctx, audit.NewSealer(s.engine))
+	return w.take(ctx, audit.NewCheckpointer(s.engine))
 }
 
 // take takes the seal of every district that the source lists, or that has a seal already. A district whose seal cannot
 // be taken is reported as missing, unless it is not created yet, and does not stop the others. If the source no longer
 // has a district that was sealed, that also counts as a contradiction.
-func (w *witness) take(ctx context.Context, from sealSource) error {
+func (w *witness) take(ctx context.Context, from checkpointSource) error {
 	listed, err := from.Logs(ctx)
 	if err != nil {
 		return err
 	}
-	archive := folder.Seals(w.folder)
+	archive := folder.Checkpoints(w.folder)
 	known, err := archive.Districts()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the folder may not exist before the first seal
 		return cli.ReadError(w.folder, err)
@@ -164,9 +164,9 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	slices.Sort(districts)
 	districts = slices.Compact(districts)
 
-	all := []seal.Witnessed{}
+	all := []checkpoint.Witnessed{}
 	for _, district := range districts {
-		doc, err := takeSeal(ctx, from, archive, district)
+		doc, err := takeCheckpoint(ctx, from, archive, district)
 		// After an interruption, the remaining districts would all be reported as missing.
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -181,9 +181,9 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 			err = i18n.NewError("the district has seals, but is no longer there")
 		}
 		if err != nil {
-			doc = seal.Witnessed{
+			doc = checkpoint.Witnessed{
 				District: district,
-				Status:   seal.StatusMissing,
+				Status:   checkpoint.StatusMissing,
 				Received: wallClock().UTC(),
 				Message:  i18n.ErrorText(err),
 			}
@@ -194,55 +194,55 @@ func (w *witness) take(ctx context.Context, from sealSource) error {
 	return w.report(all)
 }
 
-// takeSeal fetches the current seal of a district, with the proofs that it extends the last seal in the archive, and
+// takeCheckpoint fetches the current seal of a district, with the proofs that it extends the last seal in the archive, and
 // keeps it. A seal that contradicts the last one is no error: it is kept too, and the status of the result says so.
-func takeSeal(ctx context.Context, from sealSource, archive folder.Seals, district string) (seal.Witnessed, error) {
+func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.Checkpoints, district string) (checkpoint.Witnessed, error) {
 	last, err := archive.Last(district) // zero before the district's first seal
 	if err != nil {
-		return seal.Witnessed{}, err
+		return checkpoint.Witnessed{}, err
 	}
-	sent, err := from.Seal(ctx, district, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N})
+	sent, err := from.Checkpoint(ctx, district, audit.CheckpointSizes{Entries: last.Log.N, Records: last.ConfigLog.N})
 	if err != nil {
-		return seal.Witnessed{}, err
+		return checkpoint.Witnessed{}, err
 	}
 
-	current, err := seal.Parse(sent.Signed)
+	current, err := checkpoint.Parse(sent.Signed)
 	if err != nil {
-		return seal.Witnessed{}, err
+		return checkpoint.Witnessed{}, err
 	}
 	// The source is not trusted. The archive stores a seal under the district that the seal names, so a seal of another
 	// district would leave this one unchecked.
 	if current.District != district {
-		return seal.Witnessed{}, i18n.NewError("the answer is a seal of %s", current.District)
+		return checkpoint.Witnessed{}, i18n.NewError("the answer is a seal of %s", current.District)
 	}
 
-	proofs := &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof}
-	return archive.Keep(seal.Kept{Seal: current, Received: wallClock()}, proofs)
+	proofs := &checkpoint.Consistency{Log: sent.Proof, ConfigLog: sent.ConfigLogProof}
+	return archive.Keep(checkpoint.Kept{Signed: current, Received: wallClock()}, proofs)
 }
 
-// maxSealText is the most that is read from a server or a file, in bytes. It is enough for the
+// maxCheckpointText is the most that is read from a server or a file, in bytes. It is enough for the
 // seals of a country.
-const maxSealText = 8 << 20
+const maxCheckpointText = 8 << 20
 
 // keepFiles keeps the seals in files, once all of them have been read.
 func (w *witness) keepFiles(files []string) error {
-	var seals []seal.Seal
+	var checkpoints []checkpoint.Signed
 	for _, name := range files {
-		text, err := w.readAtMost(name, maxSealText)
+		text, err := w.readAtMost(name, maxCheckpointText)
 		if err != nil {
 			return err
 		}
-		found, err := seal.ParseAll(string(text))
+		found, err := checkpoint.ParseAll(string(text))
 		if err != nil {
 			return cli.BadInput("%s: %v", name, err)
 		}
-		seals = append(seals, found...)
+		checkpoints = append(checkpoints, found...)
 	}
 
-	var all []seal.Witnessed
-	for _, s := range seals {
+	var all []checkpoint.Witnessed
+	for _, s := range checkpoints {
 		// A seal from a file comes without proofs that it extends the previous one.
-		doc, err := folder.Seals(w.folder).Keep(seal.Kept{Seal: s, Received: wallClock()}, nil)
+		doc, err := folder.Checkpoints(w.folder).Keep(checkpoint.Kept{Signed: s, Received: wallClock()}, nil)
 		if err != nil {
 			return cli.WriteError(w.folder, err)
 		}
@@ -268,14 +268,14 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 }
 
 // report prints a round, and notes its problems for the exit status. With --json, each round is one line.
-func (w *witness) report(all []seal.Witnessed) error {
-	doc := render.Witnessed{OK: true, Seals: all}
+func (w *witness) report(all []checkpoint.Witnessed) error {
+	doc := render.Witnessed{OK: true, Checkpoints: all}
 	for _, witnessed := range all {
 		switch witnessed.Status {
-		case seal.StatusContradicts:
+		case checkpoint.StatusContradicts:
 			w.isContradicted = true
 			doc.OK = false
-		case seal.StatusMissing:
+		case checkpoint.StatusMissing:
 			w.hasFailed = true
 			doc.OK = false
 		}
@@ -287,32 +287,32 @@ func (w *witness) report(all []seal.Witnessed) error {
 	return w.Print(doc)
 }
 
-// sealServer asks a server for seals.
-type sealServer struct{ url *url.URL }
+// checkpointServer asks a server for seals.
+type checkpointServer struct{ url *url.URL }
 
-// sealTimeout must stay well below the five minutes by which an audit lets a date precede a seal.
-const sealTimeout = time.Minute
+// checkpointTimeout must stay well below the five minutes by which an audit lets a date precede a seal.
+const checkpointTimeout = time.Minute
 
-func (s sealServer) Logs(ctx context.Context) (doc audit.SealedLogs, err error) {
-	if err = s.get(ctx, &doc, nil, "seals"); err != nil {
+func (s checkpointServer) Logs(ctx context.Context) (doc audit.CheckpointedLogs, err error) {
+	if err = s.get(ctx, &doc, nil, "checkpoints"); err != nil {
 		err = cli.Failed(err, "cannot take seals from %s", s.url.Redacted())
 	}
 	return doc, err
 }
 
-func (s sealServer) Seal(ctx context.Context, district string, since audit.SealSizes) (doc audit.Seal, err error) {
+func (s checkpointServer) Checkpoint(ctx context.Context, district string, since audit.CheckpointSizes) (doc audit.Checkpoint, err error) {
 	query := url.Values{
-		"since":          {strconv.FormatInt(since.Entries, 10)},
-		"register_since": {strconv.FormatInt(since.Records, 10)},
+		"since":            {strconv.FormatInt(since.Entries, 10)},
+		"config_log_since": {strconv.FormatInt(since.Records, 10)},
 	}
-	err = s.get(ctx, &doc, query, "districts", url.PathEscape(district), "seal")
+	err = s.get(ctx, &doc, query, "districts", url.PathEscape(district), "checkpoint")
 	return doc, err
 }
 
 // get reads a JSON document of the API. Status 404 gives an errs.ErrNotFound, by which take tells a district that the
 // server does not have from a failure of the server.
-func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...string) error {
-	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+func (s checkpointServer) get(ctx context.Context, doc any, query url.Values, path ...string) error {
+	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
 
 	address := s.url.JoinPath("api/v1").JoinPath(path...)
@@ -330,7 +330,7 @@ func (s sealServer) get(ctx context.Context, doc any, query url.Values, path ...
 
 	switch response.StatusCode {
 	case http.StatusOK:
-		return json.NewDecoder(io.LimitReader(response.Body, maxSealText)).Decode(doc)
+		return json.NewDecoder(io.LimitReader(response.Body, maxCheckpointText)).Decode(doc)
 	case http.StatusNotFound:
 		return fmt.Errorf("%s: %w", response.Status, errs.ErrNotFound)
 	}

@@ -9,19 +9,19 @@ import (
 // has another history.
 func TestWitnessAsksAServer(t *testing.T) {
 	fixClock(t)
-	seals := t.TempDir()
+	checkpoints := t.TempDir()
 	serve := func() (db, address string) {
 		db = filepath.Join(t.TempDir(), "ward.db")
 		wantOutput(t, 0, "", "district", "load", "thanh-pho", "--db", db)
 		return db, startServer(t, "--db", db)["url"]
 	}
 	db, address := serve()
-	wantOutput(t, 0, "thanh-pho: 0 entries, the first seal", "audit", "witness", "--seals", seals, "--once", "--from", address)
+	wantOutput(t, 0, "thanh-pho: 0 entries, the first seal", "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
 	wantOutput(t, 0, "", "district", "load", "xa-dong-anh", "--db", db)
-	wantOutput(t, 0, "thanh-pho: 0 entries, extends the seal of", "audit", "witness", "--seals", seals, "--once", "--from", address)
+	wantOutput(t, 0, "thanh-pho: 0 entries, extends the seal of", "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
 
 	_, address = serve()
 	for _, want := range []string{"thanh-pho: CONTRADICTS", "xa-dong-anh: NO SEAL: the district has seals, but is no longer there"} {
-		wantOutput(t, 1, want, "audit", "witness", "--seals", seals, "--once", "--from", address)
+		wantOutput(t, 1, want, "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
 	}
 }

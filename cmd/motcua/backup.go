@@ -22,8 +22,8 @@ func backupCmd(app *app) *cobra.Command {
 
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
-		Short: app.Say("Back up the database, or one district, to a file"),
-		Long: app.Say(`Back up a SQLite or PostgreSQL database to a SQLite file while the database stays in use. The copy is
+		Short: app.Tr("Back up the database, or one district, to a file"),
+		Long: app.Tr(`Back up a SQLite or PostgreSQL database to a SQLite file while the database stays in use. The copy is
 verified before it is renamed to FILE, so FILE is never incomplete. It replaces an earlier backup of
 the same name, except that an audit copy never replaces a full backup.
 
@@ -70,7 +70,7 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 
 	// A copy for audit has no attachments or secrets. It thus gets neither this warning nor the advice to move.
 	if !doc.ForAudit && s.app.SharesAttachments(file) {
-		fmt.Fprintln(s.app.Err, s.app.Say("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
+		fmt.Fprintln(s.app.Err, s.app.Tr("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
 	}
 
 	// Missing counts the attachments that cases refer to, but whose files were not found.

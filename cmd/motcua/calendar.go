@@ -13,7 +13,7 @@ import (
 )
 
 func calendarCmd(app *app) *cobra.Command {
-	return cli.Group("calendar", app.Say("Compute deadlines and working time"),
+	return cli.Group("calendar", app.Tr("Compute deadlines and working time"),
 		calendarDueCmd(app), calendarBetweenCmd(app), calendarShowCmd(app), calendarNewCmd(app))
 }
 
@@ -75,7 +75,7 @@ func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 func calendarBetweenCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "between FROM TO",
-		Short:   app.Say("Count the working minutes and working days between two times"),
+		Short:   app.Tr("Count the working minutes and working days between two times"),
 		Example: "  motcua calendar between 2026-11-20T16:00 2026-11-26T17:00",
 		Args:    cobra.ExactArgs(2),
 	}
@@ -94,7 +94,7 @@ func calendarBetweenCmd(app *app) *cobra.Command {
 func calendarShowCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "show YEAR",
-		Short:   app.Say("Show the working days and holidays of a year"),
+		Short:   app.Tr("Show the working days and holidays of a year"),
 		Example: "  motcua calendar show 2026",
 		Args:    cobra.ExactArgs(1),
 	}

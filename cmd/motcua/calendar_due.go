@@ -23,7 +23,7 @@ func calendarDueCmd(app *app) *cobra.Command {
 	due := &calendarDue{app: app, dueQuestion: dueQuestion{OnSupplement: new("resume")}}
 	cmd := &cobra.Command{
 		Use:   "due",
-		Short: app.Say("Compute a deadline and show how it was counted"),
+		Short: app.Tr("Compute a deadline and show how it was counted"),
 		Example: `  motcua calendar due --rule working_days --n 3 --start 2026-11-20T16:00
   motcua calendar due --rule same_day --cutoff 15:00 --start 2026-08-21T15:20
   motcua calendar due --rule working_days --n 7 --start 2026-08-18T10:00 --pause 2026-08-22T16:00..2026-08-26T09:00

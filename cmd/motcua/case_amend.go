@@ -16,8 +16,8 @@ func caseEraseCmd(app *app) *cobra.Command {
 	flags := newCommandFlags(engine.Erase)
 	cmd := &cobra.Command{
 		Use:     "erase CASE FIELD --reason TEXT",
-		Short:   app.Say("Erase a personal value: a field, \"applicant\", or \"reason\" for all reasons and notes"),
-		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Say("\"At the applicant's request\""),
+		Short:   app.Tr("Erase a personal value: a field, \"applicant\", or \"reason\" for all reasons and notes"),
+		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Tr("\"At the applicant's request\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			flags.Input[engine.KeyField] = args[1]
@@ -35,14 +35,14 @@ func caseAnswerCmd(app *app) *cobra.Command {
 	flags := newCommandFlags(engine.AnswerFinding)
 	cmd := &cobra.Command{
 		Use:   "answer CASE [FINDING] --text TEXT",
-		Short: app.Say("Answer a finding with an explanation"),
-		Long: app.Say(`Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and so
+		Short: app.Tr("Answer a finding with an explanation"),
+		Long: app.Tr(`Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and so
 can the head of a unit that it concerns. One answer covers all findings of the case that concern that
 person, and appears wherever those findings are shown.
 
 Give FINDING only to add to an earlier answer. It is the finding's title, its indicator, or the number
 of a journal entry that it cites. motcua case show lists the findings.`),
-		Example: `  motcua case answer 0001 --as minh --text ` + app.Say("\"The civil register was down\""),
+		Example: `  motcua case answer 0001 --as minh --text ` + app.Tr("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			// Checked here, so that the message names --text. The engine knows the text only as a reason.

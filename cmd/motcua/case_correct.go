@@ -18,12 +18,12 @@ func caseCorrectCmd(app *app) *cobra.Command {
 	flags := newCorrectionFlags(engine.Correct)
 	cmd := flags.verb(app, &cobra.Command{
 		Use:   "correct CASE --reason TEXT",
-		Short: app.Say("Correct a field, a document, an extension or the time of receipt"),
-		Example: `  motcua case correct 0001 --as diep --set requester=` + app.Say("\"Mary Hall\"") +
-			` --reason ` + app.Say("\"The name was mistyped\"") + `
-  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + app.Say("\"The wrong file\"") + `
-  motcua case correct 0001 --as diep --extension legal="2 working days" --reason ` + app.Say("\"Two days were meant\"") + `
-  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + app.Say("\"Taken on paper in a power cut\""),
+		Short: app.Tr("Correct a field, a document, an extension or the time of receipt"),
+		Example: `  motcua case correct 0001 --as diep --set requester=` + app.Tr("\"Mary Hall\"") +
+			` --reason ` + app.Tr("\"The name was mistyped\"") + `
+  motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + app.Tr("\"The wrong file\"") + `
+  motcua case correct 0001 --as diep --extension legal="2 working days" --reason ` + app.Tr("\"Two days were meant\"") + `
+  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + app.Tr("\"Taken on paper in a power cut\""),
 	})
 
 	flags.addValues(app, cmd)
@@ -41,8 +41,8 @@ func caseVoidCmd(app *app) *cobra.Command {
 	flags := newCorrectionFlags(engine.Void)
 	cmd := flags.verb(app, &cobra.Command{
 		Use:     "void CASE --reason TEXT",
-		Short:   app.Say("Ask to void a case that was entered by mistake or twice"),
-		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + app.Say("\"Entered twice\""),
+		Short:   app.Tr("Ask to void a case that was entered by mistake or twice"),
+		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + app.Tr("\"Entered twice\""),
 	})
 	app.Flags(cmd).Add(flags.setter(engine.KeyDuplicateOf), "--duplicate-of CASE", "Name the case that CASE duplicates")
 	return cmd
@@ -52,9 +52,9 @@ func caseConfirmCmd(app *app) *cobra.Command {
 	flags := newCorrectionFlags(engine.Confirm)
 	cmd := flags.verb(app, &cobra.Command{
 		Use:   "confirm CASE [--decline]",
-		Short: app.Say("Confirm or decline a pending correction, as a head"),
+		Short: app.Tr("Confirm or decline a pending correction, as a head"),
 		Example: `  motcua case confirm 0002 --as minh
-  motcua case confirm 0002 --as minh --decline --reason ` + app.Say("\"These are two cases\""),
+  motcua case confirm 0002 --as minh --decline --reason ` + app.Tr("\"These are two cases\""),
 	})
 	app.Flags(cmd).Add(&flags.declines, "--decline", "Decline the correction, or withdraw your own request (needs a reason)")
 	return cmd

@@ -21,23 +21,23 @@ func caseDoCmd(app *app) *cobra.Command {
 	flags := newCommandFlags("")
 	cmd := &cobra.Command{
 		Use:   "do CASE... EVENT",
-		Short: app.Say("Make a move, or send a built-in event such as claim, release, forward, assign or note"),
-		Long: app.Say(`Make a move that the procedure defines, or send a built-in event such as claim, release, forward, assign,
+		Short: app.Tr("Make a move, or send a built-in event such as claim, release, forward, assign or note"),
+		Long: app.Tr(`Make a move that the procedure defines, or send a built-in event such as claim, release, forward, assign,
 note, resume or take_back. motcua case options lists the possible events and what each event needs.
 
 CASE is a case number, the end of a case number, a key or an id. In a request for a supplement, name the
 missing documents with --set lacks=a,b.`) + "\n\n" +
-			app.Say(`Several cases of one district each get their own command, in the given order. They share --reason,
---officer, --unit and --for, and take no values, documents or --expect. If a case is unknown or is named
+			app.Tr(`Several cases of one district each get their own command, in the given order. They share --reason,
+--officer, --unit and --for, and take no values, documents or --if-match. If a case is unknown or is named
 twice, nothing is sent. A refusal stops no other case, but the exit status is then 1. With --id, it is
 safe to run the same command again after an interruption.`),
 		Example: `  motcua case do 0001 accept --as diep
   motcua case do 0001 claim --as nga
-  motcua case do 0001 forward --as nga --unit do-thi --reason ` + app.Say("\"A matter of planning\"") + `
+  motcua case do 0001 forward --as nga --unit do-thi --reason ` + app.Tr("\"A matter of planning\"") + `
   motcua case do 0001 assign --as minh --officer nga
   motcua case do 0001 0002 0003 assign --as minh --officer nga --id monday
   motcua case do 0001 send_reminder --as minh
-  motcua case do 0001 ask_explanation --as minh --reason ` + app.Say("\"Why is it late?\"") + `
+  motcua case do 0001 ask_explanation --as minh --reason ` + app.Tr("\"Why is it late?\"") + `
   motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -61,7 +61,7 @@ safe to run the same command again after an interruption.`),
 // do sends the command to the case in args[0]. If it has no event yet, args[1] names it.
 func (f *commandFlags) do(ctx context.Context, s *session, args []string) error {
 	if f.Event == "" {
-		f.move = args[1]
+		f.transition = args[1]
 	}
 	if err := f.complete(ctx, s, args[0]); err != nil {
 		return s.printRefusal(err)
@@ -69,15 +69,15 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 
 	result, err := s.Do(ctx, f.ref, f.Command)
 	if refusal, ok := errors.AsType[*casefile.Refusal](err); ok {
-		s.nameHolder(ctx, f.ref, refusal)
+		s.nameAssignee(ctx, f.ref, refusal)
 	}
 	return s.printAnswer(ctx, result, err)
 }
 
-// nameHolder adds the holder's name to a refusal that says that the move is for the holder.
-func (s *session) nameHolder(ctx context.Context, id string, refusal *casefile.Refusal) {
+// nameAssignee adds the holder's name to a refusal that says that the move is for the holder.
+func (s *session) nameAssignee(ctx context.Context, id string, refusal *casefile.Refusal) {
 	allowed := strings.Split(refusal.Args["by"], ",")
-	if refusal.Code != casefile.CodeNotYours || !slices.Contains(allowed, procedure.ByHolder) {
+	if refusal.Code != casefile.CodeNotYours || !slices.Contains(allowed, procedure.ByAssignee) {
 		return
 	}
 
@@ -85,18 +85,18 @@ func (s *session) nameHolder(ctx context.Context, id string, refusal *casefile.R
 	if err != nil {
 		return // the refusal is complete without the name
 	}
-	holder := doc.Holder
-	if holder == nil { // the case has ended
+	assignee := doc.Assignee
+	if assignee == nil { // the case has ended
 		return
 	}
 
-	who := holder.UnitTitle
-	if holder.Officer != nil { // otherwise the case is with the unit, and no officer has claimed it
-		who = cmp.Or(holder.OfficerName, *holder.Officer) + ", " + who
+	who := assignee.UnitTitle
+	if assignee.Officer != nil { // otherwise the case is with the unit, and no officer has claimed it
+		who = cmp.Or(assignee.OfficerName, *assignee.Officer) + ", " + who
 	}
 	refusal.Reason = i18n.T("%s; the case is with %s", refusal.Reason, who)
-	if holder.Vacant && holder.Role != organisation.AnyRole {
-		rank, _ := procedure.SplitRole(holder.Role)
+	if assignee.Vacant && assignee.Role != organisation.AnyRole {
+		rank, _ := procedure.SplitRole(assignee.Role)
 		refusal.Reason = i18n.T("%s, which needs somebody with the role «%s»", refusal.Reason, rank)
 	}
 }
@@ -106,8 +106,8 @@ func caseExtendCmd(app *app) *cobra.Command {
 	flags := newCommandFlags(engine.Extend)
 	cmd := &cobra.Command{
 		Use:     "extend CASE TIMER",
-		Short:   app.Say("Extend a time limit; the TIMER \"visit\" is the limit of the current step"),
-		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + app.Say("\"It must be verified\""),
+		Short:   app.Tr("Extend a time limit; the TIMER \"visit\" is the limit of the current step"),
+		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + app.Tr("\"It must be verified\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			if add != "" && to != "" {

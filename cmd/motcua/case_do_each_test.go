@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 func TestAKilledCommandForManyCasesCanBeRepeated(t *testing.T) {
@@ -47,7 +47,7 @@ func killAndRepeat(t *testing.T, db string) {
 	}
 	notesOf := func(number string) (n int) {
 		for e, err := range audit.For(s.Client).Journal(ctx, number, 0) {
-			if must(t, err); e.Kind == casefile.Noted {
+			if must(t, err); e.Kind == journal.Noted {
 				n++
 			}
 		}

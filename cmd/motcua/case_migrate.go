@@ -24,14 +24,14 @@ func caseMigrateCmd(app *app) *cobra.Command {
 
 	cmd := &cobra.Command{
 		Use:   "migrate PROCEDURE --from VERSION --to VERSION --reason TEXT",
-		Short: app.Say("Migrate open cases from a faulty version of a procedure"),
-		Long: app.Say(`Migrate open cases from a faulty version of a procedure to the version in force in their district.
+		Short: app.Tr("Migrate open cases from a faulty version of a procedure"),
+		Long: app.Tr(`Migrate open cases from a faulty version of a procedure to the version in force in their district.
 Without --apply, the command only lists the cases.
 
 Each case keeps its step and its holder. Running time limits are recalculated from their start, but an
 overdue case stays overdue. A case that does not fit the new version is listed with the reason, and
 keeps its version. It is safe to run the command again, including after an interruption.`),
-		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + app.Say("\"the limit was mistyped\""),
+		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + app.Tr("\"the limit was mistyped\""),
 		Args:    cobra.ExactArgs(1),
 		RunE: withSession(open, func(ctx context.Context, s *session, args []string) (err error) {
 			if migration.From, err = parseVersion(from); err != nil {
@@ -75,7 +75,7 @@ func (s *session) migrateCases(ctx context.Context, migration engine.Migration, 
 		return err
 	}
 
-	bar := s.app.Progress(-1, s.app.Say("migrating cases"))
+	bar := s.app.Progress(-1, s.app.Tr("migrating cases"))
 	migration.Progress = bar.Set
 	doc, err := s.Migrate(ctx, migration)
 	bar.Done()

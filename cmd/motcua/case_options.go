@@ -17,7 +17,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 
 	cmd := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",
-		Short: app.Say("Show the possible moves, what each move needs, and why others are refused"),
+		Short: app.Tr("Show the possible moves, what each move needs, and why others are refused"),
 		Example: `  motcua case options 0001 --as minh
   motcua case options --open birth-registration --as diep`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -28,7 +28,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 		},
 		RunE: app.query(&at, func(ctx context.Context, s *session, args []string) (err error) {
 			args = append(args, "", "") // CASE and EVENT may be absent
-			flags.move = args[1]
+			flags.transition = args[1]
 			if err := flags.complete(ctx, s, args[0]); err != nil {
 				return err
 			}

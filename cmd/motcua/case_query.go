@@ -18,7 +18,7 @@ func caseShowCmd(app *app) *cobra.Command {
 	var person string
 	cmd := &cobra.Command{
 		Use:   "show CASE",
-		Short: app.Say("Show a case: its holder, duty, deadline, next moves and history"),
+		Short: app.Tr("Show a case: its holder, duty, deadline, next moves and history"),
 		Example: `  motcua case show 0001
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
@@ -60,8 +60,8 @@ func caseDueCmd(app *app) *cobra.Command {
 	var timer string
 	cmd := &cobra.Command{
 		Use:     "due CASE",
-		Short:   app.Say("Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
-		Example: "  motcua case due 0001 --clock legal",
+		Short:   app.Tr("Explain a case's deadlines: days counted, closures, pauses, extensions and legal basis"),
+		Example: "  motcua case due 0001 --timer legal",
 		Args:    cobra.ExactArgs(1),
 		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
 			ref, err := query.resolve(ctx, s, args[0])
@@ -77,7 +77,7 @@ func caseDueCmd(app *app) *cobra.Command {
 	}
 
 	query.add(app, cmd)
-	app.Flags(cmd).Add(&timer, "--clock TIMER", "Explain only this case timer; \"visit\" is the limit of the current step")
+	app.Flags(cmd).Add(&timer, "--timer TIMER", "Explain only this case timer; \"visit\" is the limit of the current step")
 	return cmd
 }
 
@@ -86,7 +86,7 @@ func caseDocumentCmd(app *app) *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:     "document CASE DOCUMENT [--out FILE]",
-		Short:   app.Say("Download the attachment of a document"),
+		Short:   app.Tr("Download the attachment of a document"),
 		Example: "  motcua case document 0001 declaration --out declaration.pdf\n  motcua case document 0001 card.2 --out back.jpg",
 		Args:    cobra.ExactArgs(2),
 		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {

@@ -13,9 +13,9 @@ func caseReopenCmd(app *app) *cobra.Command {
 	flags := newCorrectionFlags(engine.Reopen)
 	cmd := flags.verb(app, &cobra.Command{
 		Use:   "reopen CASE --reason TEXT",
-		Short: app.Say("Reopen a case that was ended by mistake; it keeps its number and deadlines"),
-		Example: `  motcua case reopen 0001 --as diep --reason ` + app.Say("\"Withdrawn by mistake\"") + `
-  motcua case reopen 0002 --as diep --supplied 2026-03-10T09:00 --doc drawings=scan.pdf --reason ` + app.Say("\"Supplied, but not entered\""),
+		Short: app.Tr("Reopen a case that was ended by mistake; it keeps its number and deadlines"),
+		Example: `  motcua case reopen 0001 --as diep --reason ` + app.Tr("\"Withdrawn by mistake\"") + `
+  motcua case reopen 0002 --as diep --supplied 2026-03-10T09:00 --doc drawings=scan.pdf --reason ` + app.Tr("\"Supplied, but not entered\""),
 	})
 	flags.addValues(app, cmd)
 	app.Flags(cmd).Add(flags.setter(engine.KeyStated), "--supplied TIME", "Record when the applicant supplied the documents, if the case lapsed by mistake")

@@ -15,16 +15,16 @@ func caseRequestCmd(app *app) *cobra.Command {
 	flags := &requestFlags{commandFlags: newCommandFlags(engine.AskRequest)}
 	cmd := &cobra.Command{
 		Use:   "request CASE NAME --reason TEXT",
-		Short: app.Say("Ask another office, give it more time, or recall the request"),
-		Long: app.Say(`Ask for the request NAME of the procedure, whatever its condition says. It replaces the current one.
+		Short: app.Tr("Ask another office, give it more time, or recall the request"),
+		Long: app.Tr(`Ask for the request NAME of the procedure, whatever its condition says. It replaces the current one.
 With --due, extend that request while it is open. The time limits of the case do not move.
 
 If NAME is a UNIT or a DISTRICT:UNIT, that office is asked for its opinion. It reads your reason and all documents
 and values, and has five working days, or until a later --due.
 
 You must hold the case, or be a head above its holder. Only a head can recall a step from another office.`),
-		Example: `  motcua case request 0001 fire --as binh --due 2026-03-16 --reason ` + app.Say("\"They need a week more\"") + `
-  motcua case request 0001 fire --as binh --recall --reason ` + app.Say("\"Asked by mistake\""),
+		Example: `  motcua case request 0001 fire --as binh --due 2026-03-16 --reason ` + app.Tr("\"They need a week more\"") + `
+  motcua case request 0001 fire --as binh --recall --reason ` + app.Tr("\"Asked by mistake\""),
 		Args: cobra.ExactArgs(2),
 		RunE: app.update(flags.request),
 	}
@@ -74,7 +74,7 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 // open, or --id is that of another command, as when the one that asked for advice is retried.
 func mayMeanAdvice(err error) bool {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
-		return refused.Detail.Code == casefile.CodeNoSuchMove
+		return refused.Detail.Code == casefile.CodeNoSuchTransition
 	}
 	return errors.Is(err, errs.ErrConflict)
 }

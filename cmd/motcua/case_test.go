@@ -76,8 +76,8 @@ func (d *desk) copy(more ...string) string {
 func TestCaseFromOpeningToEnd(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
-	v := d.get("case", "do", id, "claim", "--as", "em", "--at", "2026-11-16T09:10", "--expect", d.get("case", "show", id)["base"].(string))
-	if h := v["holder"].(map[string]any); h["officer"] != "em" || h["unit"] != "trung-tam" || v["seq"] != 2.0 {
+	v := d.get("case", "do", id, "claim", "--as", "em", "--at", "2026-11-16T09:10", "--if-match", d.get("case", "show", id)["etag"].(string))
+	if h := v["assignee"].(map[string]any); h["officer"] != "em" || h["unit"] != "trung-tam" || v["seq"] != 2.0 {
 		t.Fatalf("claimed: %v", v)
 	}
 	v = d.get("case", "do", id, "submit", "--as", "em", "--at", "2026-11-16T10:30", "--id", "submit-1")
@@ -90,7 +90,7 @@ func TestCaseFromOpeningToEnd(t *testing.T) {
 	}
 	shown := d.get("case", "show", id)
 	var kinds []string
-	for _, e := range shown["journal"].([]any) {
+	for _, e := range shown["history"].([]any) {
 		kinds = append(kinds, e.(map[string]any)["kind"].(string))
 	}
 	if got := strings.Join(kinds, " "); got != "opened claimed expired moved" {
@@ -105,7 +105,7 @@ func TestCaseFromOpeningToEnd(t *testing.T) {
 	}
 	d.ok("case", "do", id, "withdraw", "--as", "applicant", "--at", "2026-11-16T13:00")
 	shown = d.get("case", "show", id)
-	if shown["holder"] != nil || shown["due"] != nil || shown["outcome"] != "withdrawn" {
+	if shown["assignee"] != nil || shown["due"] != nil || shown["outcome"] != "withdrawn" {
 		t.Fatalf("ended: %v", shown)
 	}
 	d.ok("case", "open", "certified-copy", "--as", "diep", "--follows", id, "--set", "requester=C", "--set", "copies=1",
@@ -140,9 +140,9 @@ func TestCaseExitStatus(t *testing.T) {
 		status int
 		says   string
 	}{
-		{"case do " + id + " sign --as diep", 1, "no_such_move"},
+		{"case do " + id + " sign --as diep", 1, "no_such_transition"},
 		{"case do " + id + " submit --as nobody", 1, "not_yours"},
-		{"case do " + id + " claim --as em --expect 1-0123456789abcdef", 1, "stale"},
+		{"case do " + id + " claim --as em --if-match 1-0123456789abcdef", 1, "stale"},
 		{"case do " + id + " submit", 2, ""},
 		{"case do 01900000-0000-7000-8000-000000000000 submit --as em", 2, ""},
 		{"case do nonsense submit --as em", 2, ""},
@@ -217,7 +217,7 @@ func TestOwnFiles(t *testing.T) {
 		t.Fatalf("opened: %v", v)
 	}
 	v = d.get("case", "do", id, "forward", "--as", "an", "--unit", "back", "--set", "reason=x", "--at", "2026-03-02T10:00")
-	if h := v["holder"].(map[string]any); h["unit"] != "back" || v["due"] != "2026-03-03T10:00:00Z" {
+	if h := v["assignee"].(map[string]any); h["unit"] != "back" || v["due"] != "2026-03-03T10:00:00Z" {
 		t.Fatalf("forwarded: %v", v)
 	}
 	v = d.get("case", "extend", id, "visit", "--as", "binh", "--add", "1 working day", "--set", "reason=x", "--at", "2026-03-02T11:00")
@@ -225,7 +225,7 @@ func TestOwnFiles(t *testing.T) {
 		t.Fatalf("extended: %v", v)
 	}
 	v = d.get("case", "do", id, "assign", "--as", "binh", "--officer", "chi", "--at", "2026-03-02T11:30")
-	if h := v["holder"].(map[string]any); h["officer"] != "chi" {
+	if h := v["assignee"].(map[string]any); h["officer"] != "chi" {
 		t.Fatalf("assigned: %v", v)
 	}
 	d.ok("case", "do", id, "release", "--as", "chi", "--at", "2026-03-02T11:40")
@@ -253,7 +253,7 @@ states:
     duty: Làm | Work
     within: 1 working day
     forward_to: back
-    moves:
+    transitions:
       finish: {title: Xong | Finish, to: done}
       more: {title: Thêm | More, needs: [reason], at_most: 1, extends: {visit: 2 working days}}
   done: {title: Xong | Done, outcome: done}

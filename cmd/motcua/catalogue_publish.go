@@ -13,7 +13,7 @@ import (
 func cataloguePublishCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "publish FOLDER",
-		Short: app.Say("Publish the procedures in a folder; if any has errors, none is published"),
+		Short: app.Tr("Publish the procedures in a folder; if any has errors, none is published"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			files, err := catalogueFiles(args[0])

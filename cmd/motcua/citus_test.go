@@ -25,8 +25,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/cmd/internal/server"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -83,7 +83,7 @@ states:
     national_status: 4
     within: 3 minutes
     warn_at: [1%]
-    moves: {give: {title: Trả | Give, issues: result, to: done}}
+    transitions: {give: {title: Trả | Give, issues: result, to: done}}
   done: {title: Xong | Done, outcome: done, national_status: 10}
 `
 
@@ -220,7 +220,7 @@ func (k clerk) ask(ctx context.Context, method, path, key, body string, doc any)
 	return json.Unmarshal(answer, doc)
 }
 
-func (k clerk) open(ctx context.Context, key string) (a view.Answer, err error) {
+func (k clerk) open(ctx context.Context, key string) (a view.CommandResult, err error) {
 	err = k.ask(ctx, http.MethodPost, "/api/v1/cases", key, `{"procedure": "permit", "input": {"name": "Trần Thị Mai"}}`, &a)
 	return a, err
 }
@@ -327,7 +327,7 @@ func (l *traffic) run(k clerk) {
 		return err == nil
 	}
 	for ; !l.stop.Load(); time.Sleep(time.Second) { // the servers share one machine, and must not saturate it
-		var a view.Answer
+		var a view.CommandResult
 		if !insist(func(key string) (err error) { a, err = k.open(ctx, key); return err }) ||
 			!insist(func(key string) error { return k.do(ctx, key, a.Number, "give") }) {
 			return
@@ -430,7 +430,7 @@ func outliveWorker(t *testing.T, fail, revive func(*pgtest.Cluster) error) {
 					where j.district_id = $1 and j.case_id = $2 and j.command_id is null
 					and position($3 in j.bytes) > 0`
 				district := c.column(`select id from motcua.directory where name = $1`, k.ward)[0]
-				return len(c.column(query, district, id, []byte(casefile.Warned))) > 0
+				return len(c.column(query, district, id, []byte(journal.Warned))) > 0
 			})
 		}
 	}

@@ -44,7 +44,7 @@ func (a *app) serveOnClick(ctx context.Context) error {
 	if err := server.run(cmd, nil); err != nil {
 		a.PrintError(err)
 		// A likely cause is that an earlier double click holds the port. The errors are not told apart, hence the "if".
-		fmt.Fprintln(a.Err, a.Say("If motcua is running in another window, open"), "http://"+server.Listen)
+		fmt.Fprintln(a.Err, a.Tr("If motcua is running in another window, open"), "http://"+server.Listen)
 		return a.waitForEnter()
 	}
 	return nil
@@ -52,7 +52,7 @@ func (a *app) serveOnClick(ctx context.Context) error {
 
 // waitForEnter gives the user time to read the window, which closes when the program exits.
 func (a *app) waitForEnter() error {
-	fmt.Fprintln(a.Err, a.Say("Press Enter to exit."))
+	fmt.Fprintln(a.Err, a.Tr("Press Enter to exit."))
 	lines := bufio.NewScanner(a.In)
 	lines.Scan()
 	return lines.Err()

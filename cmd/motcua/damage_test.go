@@ -64,7 +64,7 @@ func TestDamageToALogNamesNoCase(t *testing.T) {
 	d.copy()
 	d.query("delete from journal where position = 1")
 
-	status, _, errs := d.run("audit", "seal")
+	status, _, errs := d.run("audit", "checkpoint")
 	if status != 3 || strings.Contains(errs, "00000000-") || !strings.Contains(errs, "motcua audit replay") {
 		t.Errorf("exit %d\n%s", status, errs)
 	}
@@ -113,8 +113,8 @@ motcua case show a | grep First
 				t.Parallel()
 
 				commands := fmt.Sprintf(script, fmt.Sprintf(db.execute, damage), blocks[0]+db.repair, blocks[0]+blocks[1])
-				for _, fault := range followGuide(t, "```sh\nexport MOTCUA_DB='"+db.address+"'\n"+commands+"```\n") {
-					t.Error(fault)
+				for _, diag := range followGuide(t, "```sh\nexport MOTCUA_DB='"+db.address+"'\n"+commands+"```\n") {
+					t.Error(diag)
 				}
 			})
 		}

@@ -29,8 +29,8 @@ func demoCmd(app *app) *cobra.Command {
 	demo := &demo{app: app, sample: city.DefaultDemo()}
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: app.Say("Simulate a few weeks of work in a small city"),
-		Long: app.Say(`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
+		Short: app.Tr("Simulate a few weeks of work in a small city"),
+		Long: app.Tr(`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
 summary begins with one case that was passed round: who holds it, and where the time was lost. The
 figures of each district follow. The same seed gives the same output. All names are invented.
 
@@ -70,7 +70,7 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	}
 	defer st.Close()
 
-	bar := d.Progress(int64(d.sample.Days()), d.Say("Simulating"))
+	bar := d.Progress(int64(d.sample.Days()), d.Tr("Simulating"))
 	defer bar.Done()
 	town, err := d.sample.New(ctx, st, attachments)
 	if err != nil {
@@ -147,12 +147,12 @@ func (d *demo) printNextSteps(story *render.Story) {
 	switch {
 	case !d.keep: // the city must first be simulated again, into a file
 		dbFlag = " --db city.db"
-		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Say("Try next:"), d.sample.Seed, dbFlag)
+		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Tr("Try next:"), d.sample.Seed, dbFlag)
 	case cli.IsPostgres(d.DB): // the address may contain a password
-		fmt.Fprintf(d.Err, "\n%s\n", d.Say("Try next, with MOTCUA_DB set to that URL:"))
+		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Try next, with MOTCUA_DB set to that URL:"))
 	default:
 		dbFlag = " --db " + shellQuote(d.DB)
-		fmt.Fprintf(d.Err, "\n%s\n", d.Say("Try next:"))
+		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Try next:"))
 	}
 
 	fmt.Fprintf(d.Err, "  motcua case list --overdue%s\n", dbFlag)
@@ -160,7 +160,7 @@ func (d *demo) printNextSteps(story *render.Story) {
 		fmt.Fprintf(d.Err, "  motcua case show %s%s\n", story.Number, dbFlag)
 	}
 	if story != nil && story.Transferred != nil {
-		label := d.Say("A citizen sent from ward to ward")
+		label := d.Tr("A citizen sent from ward to ward")
 		fmt.Fprintf(d.Err, "  motcua case show %s%s  # %s\n", story.Transferred.Number, dbFlag, label)
 	}
 	fmt.Fprintf(d.Err, "  motcua catalogue coverage%s\n", dbFlag)

@@ -182,7 +182,7 @@ func testDatabaseIsSound(t *testing.T, db string, doc *render.Demo) {
 		t.Error("nothing is overdue")
 	}
 	for _, l := range doc.AnyOverdue {
-		if l.Holder == nil || l.Duty == nil || !l.AnyOverdue || l.LateMinutes < 0 || !l.PassedAt.Before(doc.Until) || l.Limit == "" {
+		if l.Assignee == nil || l.Duty == nil || !l.AnyOverdue || l.LateMinutes < 0 || !l.PassedAt.Before(doc.Until) || l.Limit == "" {
 			t.Errorf("overdue: %+v", l)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func districtCmd(app *app) *cobra.Command {
-	return cli.Group("district", app.Say("Load and inspect districts: units, officers, roles and calendars"),
+	return cli.Group("district", app.Tr("Load and inspect districts: units, officers, roles and calendars"),
 		districtLoadCmd(app), districtExportCmd(app), districtShowCmd(app), districtHistoryCmd(app),
 		districtCloseCmd(app), districtJoinCmd(app), districtCancelCmd(app), districtEraseCmd(app), districtNewCmd(app))
 }
@@ -21,7 +21,7 @@ func districtShowCmd(app *app) *cobra.Command {
 	var at string
 	cmd := &cobra.Command{
 		Use:     "show [DISTRICT]",
-		Short:   app.Say("Show a district's units, officers, roles and calendar"),
+		Short:   app.Tr("Show a district's units, officers, roles and calendar"),
 		Example: "  motcua district show phuong-hoan-kiem",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
@@ -48,7 +48,7 @@ func districtHistoryCmd(app *app) *cobra.Command {
 	var at string
 	cmd := &cobra.Command{
 		Use:   "history DISTRICT",
-		Short: app.Say("Show a district's configuration history: who changed what, and when"),
+		Short: app.Tr("Show a district's configuration history: who changed what, and when"),
 		Args:  cobra.ExactArgs(1),
 		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
 			if err := s.within(ctx, &names[0]); err != nil {
@@ -65,7 +65,7 @@ func districtHistoryCmd(app *app) *cobra.Command {
 func districtExportCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "export DISTRICT",
-		Short:   app.Say("Print a district's current file, which you can edit and load again"),
+		Short:   app.Tr("Print a district's current file, which you can edit and load again"),
 		Example: "  motcua district export phuong-hoan-kiem > ward.yaml",
 		Args:    cobra.ExactArgs(1),
 		RunE: app.query(new(string), func(ctx context.Context, s *session, args []string) error {
@@ -80,7 +80,7 @@ func districtExportCmd(app *app) *cobra.Command {
 func districtCancelCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "cancel DISTRICT ID",
-		Short: app.Say("Cancel a scheduled change; district history shows its id"),
+		Short: app.Tr("Cancel a scheduled change; district history shows its id"),
 		Args:  cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &args[0]); err != nil {
@@ -97,7 +97,7 @@ func districtCancelCmd(app *app) *cobra.Command {
 func districtEraseCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "erase DISTRICT OFFICER",
-		Short: app.Say("Erase an officer's name and login; journals keep only the id"),
+		Short: app.Tr("Erase an officer's name and login; journals keep only the id"),
 		Args:  cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
 			if err := s.within(ctx, &args[0]); err != nil {
@@ -107,7 +107,7 @@ func districtEraseCmd(app *app) *cobra.Command {
 				return err
 			}
 
-			if err := admin.For(s.Client).ForgetOfficer(ctx, args[1]); err != nil {
+			if err := admin.For(s.Client).EraseOfficer(ctx, args[1]); err != nil {
 				return err
 			}
 			return app.PrintResult(s.Districts(ctx))

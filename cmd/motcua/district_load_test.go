@@ -47,7 +47,7 @@ legal: {basis: [Sample]}
 roles: {clerk: Clerk}
 open: {title: File, by: clerk, to: work}
 states:
-  work: {owner: clerk, duty: Write, within: 1 working day, moves: {finish: {title: Finish, to: done}}}
+  work: {owner: clerk, duty: Write, within: 1 working day, transitions: {finish: {title: Finish, to: done}}}
   done: {title: Done, outcome: done}
 `
 

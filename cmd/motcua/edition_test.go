@@ -71,7 +71,7 @@ func TestCommandsRefuseAnIncompatibleDatabaseUntouched(t *testing.T) {
 		"case do 0001 claim --as diep --db OLD/motcua.db",
 		"catalogue list --db OLD/motcua.db",
 		"audit replay --db OLD/backup.db",
-		"audit seal --db OLD/motcua.db",
+		"audit checkpoint --db OLD/motcua.db",
 		"recover snapshot --db OLD/motcua.db",
 		"backup OLD/copy.db --db OLD/motcua.db",
 		"backup OLD/backup.db --db NEW/motcua.db",
@@ -111,11 +111,11 @@ func TestNothingOfAnIncompatibleReleaseIsOverwritten(t *testing.T) {
 	_, err = db.Exec("pragma user_version = 12")
 	must(t, errors.Join(err, db.Close()))
 
-	status, seal, errs := runEnglish("", "audit", "seal")
+	status, checkpoint, errs := runEnglish("", "audit", "checkpoint")
 	if status != 0 {
-		t.Fatalf("audit seal: exit %d: %s", status, errs)
+		t.Fatalf("audit checkpoint: exit %d: %s", status, errs)
 	}
-	must(t, os.WriteFile("old/ward.seal", []byte(seal), 0o600))
+	must(t, os.WriteFile("old/ward.seal", []byte(checkpoint), 0o600))
 
 	before := digests(t, "old")
 	for line, want := range map[string]string{

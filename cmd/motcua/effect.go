@@ -12,9 +12,9 @@ import (
 // changeProgress starts the bar for the rehearsal of a change, or for the change itself.
 func (s *session) changeProgress(isDryRun bool) cli.Progress {
 	if isDryRun {
-		return s.app.Progress(1, s.app.Say("Checking the change"))
+		return s.app.Progress(1, s.app.Tr("Checking the change"))
 	}
-	return s.app.Progress(1, s.app.Say("Checking and recording the change"))
+	return s.app.Progress(1, s.app.Tr("Checking and recording the change"))
 }
 
 // printEffect prints what a change does.

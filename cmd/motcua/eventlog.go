@@ -8,5 +8,5 @@ import (
 
 // eventLogCmd groups the commands for event logs of other systems.
 func eventLogCmd(app *app) *cobra.Command {
-	return cli.Group("eventlog", app.Say("Analyse event logs of other systems"), logAnalyseCmd(app))
+	return cli.Group("eventlog", app.Tr("Analyse event logs of other systems"), logAnalyseCmd(app))
 }

@@ -27,8 +27,8 @@ func logAnalyseCmd(app *app) *cobra.Command {
 
 	cmd := &cobra.Command{
 		Use:   "analyse FILE",
-		Short: app.Say("Measure loops and waiting times in an event log"),
-		Long: app.Say(`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
+		Short: app.Tr("Measure loops and waiting times in an event log"),
+		Long: app.Tr(`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
 XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
 
 Events are sorted by time. Ties keep their order in the file, or are reversed if the file lists the newest
@@ -140,7 +140,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 		fmt.Fprintln(l.Err, l.File+": "+unreadable.Text().In(l.Lang))
 	}
 	for _, column := range page.UnusedTimes {
-		fmt.Fprintln(l.Err, l.Say("Warning: the column %q holds times but was not used. If each row has a start and an end, name them with --start-column and --time-column.", column))
+		fmt.Fprintln(l.Err, l.Tr("Warning: the column %q holds times but was not used. If each row has a start and an end, name them with --start-column and --time-column.", column))
 	}
 
 	// --thread and --case set the same field, so only the flags tell whether a picture was asked for.
@@ -195,7 +195,7 @@ func (l *logAnalyse) readLog() (eventlog.AnalysisPage, error) {
 	}
 	defer in.Close()
 
-	bar := l.ByteProgress(size, l.Say("Reading the log"))
+	bar := l.ByteProgress(size, l.Tr("Reading the log"))
 	defer bar.Done()
 	page, err := l.Analyse(bar.Reader(in))
 	if err != nil {

@@ -122,10 +122,10 @@ func procedureFile(path string, text []byte) source.File {
 
 // parsedProcedure is the result of reading a procedure. The machine is nil if the definition has errors.
 type parsedProcedure struct {
-	text       []byte
-	machine    *procedure.Machine
-	definition *procedure.Definition
-	faults     source.Faults
+	text        []byte
+	machine     *procedure.Machine
+	definition  *procedure.Definition
+	diagnostics source.Diagnostics
 }
 
 // readProcedureFile reads a procedure. The procedures that it refers to are looked up in its folder, then in given,
@@ -138,7 +138,7 @@ func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, er
 
 	lookup := firstOf(lookupInFolder(filepath.Dir(file)), firstOf(given...), procedures.Load)
 	parsed := parsedProcedure{text: text}
-	parsed.machine, parsed.definition, parsed.faults = source.Lint(file, text, lookup)
+	parsed.machine, parsed.definition, parsed.diagnostics = source.Lint(file, text, lookup)
 	return parsed, nil
 }
 
@@ -148,7 +148,7 @@ func readProcedure(arg string) (parsed parsedProcedure, err error) {
 	switch {
 	case errNotShipped == nil && !isFile(arg):
 		parsed.text = shipped
-		parsed.machine, parsed.definition, parsed.faults = source.Procedure(arg+".yaml", shipped, procedures.Load)
+		parsed.machine, parsed.definition, parsed.diagnostics = source.Procedure(arg+".yaml", shipped, procedures.Load)
 	case isPath(arg):
 		if parsed, err = readProcedureFile(arg); err != nil {
 			return parsed, err
@@ -158,7 +158,7 @@ func readProcedure(arg string) (parsed parsedProcedure, err error) {
 	}
 
 	if parsed.machine == nil {
-		return parsed, parsed.faults.Err()
+		return parsed, parsed.diagnostics.Err()
 	}
 	return parsed, nil
 }
@@ -181,8 +181,8 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 }
 
 // loadIndicators returns the shipped framework of that name, or else reads the name as a file.
-func loadIndicators(name string) (*finding.Framework, error) {
-	shipped, err := report.Framework(name)
+func loadIndicators(name string) (*finding.IndicatorSet, error) {
+	shipped, err := report.IndicatorSet(name)
 	if !errors.Is(err, errs.ErrNotFound) {
 		return shipped, err
 	}
@@ -191,7 +191,7 @@ func loadIndicators(name string) (*finding.Framework, error) {
 	if err != nil {
 		return nil, err
 	}
-	return report.ReadFramework(name, text)
+	return report.ReadIndicatorSet(name, text)
 }
 
 // firstOf returns a lookup that tries each lookup in turn, until one has a text. It ignores the errors of the others.

@@ -100,7 +100,7 @@ func TestEveryBlockOfCommandsIsRun(t *testing.T) {
 var quotedCommand = regexp.MustCompile("`(motcua )?([a-z]+[^`\n]*)`")
 
 // unknownCommands returns the commands in a guide's sentences that name a command or flag which does not exist.
-func unknownCommands(guide string) (faults []string) {
+func unknownCommands(guide string) (diags []string) {
 	root := newRoot()
 	for _, match := range quotedCommand.FindAllStringSubmatch(fencedBlock.ReplaceAllString(guide, ""), -1) {
 		c, rest, _ := root.Find(strings.Fields(match[2])) // an unknown command stays in rest
@@ -108,16 +108,16 @@ func unknownCommands(guide string) (faults []string) {
 			continue // it is no command of motcua
 		}
 		if c.HasSubCommands() && len(rest) > 0 && rest[0] != "help" {
-			faults = append(faults, fmt.Sprintf("%s: no command %s", match[0], rest[0]))
+			diags = append(diags, fmt.Sprintf("%s: no command %s", match[0], rest[0]))
 		}
 		for _, word := range rest {
 			name, isFlag := strings.CutPrefix(word, "--")
 			if isFlag && c.Flag(name) == nil {
-				faults = append(faults, fmt.Sprintf("%s: no flag %s", match[0], word))
+				diags = append(diags, fmt.Sprintf("%s: no flag %s", match[0], word))
 			}
 		}
 	}
-	return faults
+	return diags
 }
 
 // A command within a sentence has placeholders and cannot be run, but its words and flags must exist.
@@ -126,12 +126,12 @@ func TestCommandsInSentencesExist(t *testing.T) {
 		if strings.HasSuffix(file, "CHANGELOG.md") {
 			continue // it names former commands
 		}
-		for _, fault := range unknownCommands(readGuide(t, file)) {
-			t.Errorf("%s quotes %s", file, fault)
+		for _, diag := range unknownCommands(readGuide(t, file)) {
+			t.Errorf("%s quotes %s", file, diag)
 		}
 	}
 	const planted = "`motcua csae`, `case lsit`, `case list --tardy`, `case list --overdue` and `go test --short`"
-	if faults := unknownCommands(planted); len(faults) != 3 {
-		t.Errorf("got %q, want the first three", faults)
+	if diags := unknownCommands(planted); len(diags) != 3 {
+		t.Errorf("got %q, want the first three", diags)
 	}
 }

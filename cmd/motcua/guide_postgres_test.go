@@ -15,8 +15,8 @@ func followOn(t *testing.T, server *pgtest.Cluster, role, commands, line string)
 	url := fmt.Sprintf("postgres://%s@%s/motcua?sslmode=disable", role, server.Host())
 	tools := filepath.Dir(server.Tool("pg_dump"))
 	setUp := fmt.Sprintf("unset %s\nexport MOTCUA_LANG=en MOTCUA_DB='%s' PATH='%s':$PATH\n", envClockShift, url, tools)
-	for _, fault := range followGuide(t, "```sh\n"+setUp+commands+"```\n```text\n"+line+"\n```\n") {
-		t.Error(fault)
+	for _, diag := range followGuide(t, "```sh\n"+setUp+commands+"```\n```text\n"+line+"\n```\n") {
+		t.Error(diag)
 	}
 }
 

@@ -48,8 +48,8 @@ func TestGuides(t *testing.T) {
 	for _, file := range guides(t) {
 		t.Run(strings.TrimPrefix(filepath.ToSlash(file), repository+"/"), func(t *testing.T) {
 			t.Parallel()
-			for _, fault := range followGuide(t, readGuide(t, file)) {
-				t.Error(fault)
+			for _, diag := range followGuide(t, readGuide(t, file)) {
+				t.Error(diag)
 			}
 		})
 	}
@@ -93,7 +93,7 @@ const guideDatabase = "postgres://motcua@db.example/motcua"
 
 // followGuide runs the steps of a guide in one shell, and returns what went wrong. Steps that need
 // PostgreSQL must come last; they are left out if the tests have no server.
-func followGuide(t *testing.T, guide string) (faults []string) {
+func followGuide(t *testing.T, guide string) (diags []string) {
 	all := steps(guide)
 	port, err := pgtest.FreePort()
 	must(t, err)
@@ -124,15 +124,15 @@ func followGuide(t *testing.T, guide string) (faults []string) {
 	printed := strings.Split(string(out), endOfStep)
 	for i, s := range all {
 		if i == len(printed)-1 {
-			return append(faults, fmt.Sprintf("%v in\n%s\nwhich printed\n%s", err, s.commands, printed[i]))
+			return append(diags, fmt.Sprintf("%v in\n%s\nwhich printed\n%s", err, s.commands, printed[i]))
 		}
 		for _, line := range s.prints {
 			if !shows(printed[i], local.Replace(line)) {
-				faults = append(faults, fmt.Sprintf("%q is missing after\n%s\nwhich printed\n%s", line, s.commands, printed[i]))
+				diags = append(diags, fmt.Sprintf("%q is missing after\n%s\nwhich printed\n%s", line, s.commands, printed[i]))
 			}
 		}
 	}
-	return faults
+	return diags
 }
 
 // hasPostgres reports whether the tests have a server. If not, a skipped subtest says why.

@@ -46,8 +46,8 @@ func TestExamplesRun(t *testing.T) {
 			script := fmt.Sprintf(examplePrelude, top) + readGuide(t, file)
 			t.Parallel()
 
-			for _, fault := range followGuide(t, "```sh\n"+script+"```\n") {
-				t.Error(fault)
+			for _, diag := range followGuide(t, "```sh\n"+script+"```\n") {
+				t.Error(diag)
 			}
 		})
 	}

@@ -89,8 +89,8 @@ func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
 	}
 
 	// Each database has a random signing key, so the seals are compared on one database.
-	want := runWithLocales(t, "", "audit", "seal", "--db", overridden)
-	if got := runWithLocales(t, overrides, "audit", "seal", "--db", overridden); got != want {
+	want := runWithLocales(t, "", "audit", "checkpoint", "--db", overridden)
+	if got := runWithLocales(t, overrides, "audit", "checkpoint", "--db", overridden); got != want {
 		t.Errorf("the seals differ:\n%s\nwant:\n%s", got, want)
 	}
 
@@ -114,7 +114,7 @@ func TestAThirdLanguageWorksInProofsAndPages(t *testing.T) {
 	db, err := filepath.Abs("ward/motcua.db")
 	must(t, err)
 
-	runWithLocales(t, folder, "audit", "seal", "--db", db)
+	runWithLocales(t, folder, "audit", "checkpoint", "--db", db)
 	runWithLocales(t, folder, "audit", "prove", number, "--out", "proof.json", "--db", db)
 	if got := runWithLocales(t, folder, "audit", "verify", "proof.json", "--lang", "de"); !strings.Contains(got, "Journal:") {
 		t.Errorf("the proof is shown as:\n%s", got)

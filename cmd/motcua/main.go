@@ -29,7 +29,7 @@ var program = cli.Program{
 			return app.runWithoutVerb(cmd)
 		}
 
-		root.Long = app.Say(`motcua is a workflow engine for public administration, with SLA deadlines in working time and a
+		root.Long = app.Tr(`motcua is a workflow engine for public administration, with SLA deadlines in working time and a
 tamper-evident audit trail.
 
 Commands work directly on the database, so they show all data. Use --as to act as an officer, or to see
@@ -41,12 +41,12 @@ usage or input (including errors that procedure lint finds), and 3 if the databa
 		root.Example = "  motcua serve\n  motcua serve --demo\n  motcua case list --overdue"
 		app.Flags(root).Add(&showsVersion, "--version", "flag::Print the version of motcua")
 
-		cli.AddSection(root, app.Say("Start"), serveCmd(app), demoCmd(app))
-		cli.AddSection(root, app.Say("Work"), caseCmd(app))
-		cli.AddSection(root, app.Say("Define"),
+		cli.AddSection(root, app.Tr("Start"), serveCmd(app), demoCmd(app))
+		cli.AddSection(root, app.Tr("Work"), caseCmd(app))
+		cli.AddSection(root, app.Tr("Define"),
 			procedureCmd(app), catalogueCmd(app), districtCmd(app), calendarCmd(app))
-		cli.AddSection(root, app.Say("Review"), reportCmd(app), auditCmd(app), eventLogCmd(app))
-		cli.AddSection(root, app.Say("Operate"),
+		cli.AddSection(root, app.Tr("Review"), reportCmd(app), auditCmd(app), eventLogCmd(app))
+		cli.AddSection(root, app.Tr("Operate"),
 			migrateCmd(app), backupCmd(app), restoreCmd(app), recoverCmd(app),
 			officerCmd(app), tokenCmd(app), webhookCmd(app), versionCmd(app))
 		root.AddCommand(languageTopic(app))

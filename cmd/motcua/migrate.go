@@ -14,8 +14,8 @@ func migrateCmd(app *app) *cobra.Command {
 	var virtual bool
 	cmd := &cobra.Command{
 		Use:   "migrate",
-		Short: app.Say("Create or upgrade a database"),
-		Long: app.Say(`Create a database, or upgrade its schema to this version of motcua.
+		Short: app.Tr("Create or upgrade a database"),
+		Long: app.Tr(`Create a database, or upgrade its schema to this version of motcua.
 
 On PostgreSQL, use the URL of the database's owner. The tables are created in the schema motcua. Other
 commands then work as the role motcua_app, which can only read tables and call functions. If the owner

@@ -29,7 +29,7 @@ type starterFunc func(name, calendar string, isPlain bool) (text []byte, next st
 
 // procedureNewCmd writes a commented procedure that passes lint.
 func procedureNewCmd(app *app) *cobra.Command {
-	return app.newStarterVerb(app.Say("Create NAME.yaml with a starter procedure"),
+	return app.newStarterVerb(app.Tr("Create NAME.yaml with a starter procedure"),
 		func(name, _ string, isPlain bool) ([]byte, string, error) {
 			if isPlain {
 				return procedures.PlainSkeleton(name), "procedure lint ", nil
@@ -62,7 +62,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 		return text, next, nil
 	}
 
-	cmd := app.newFileCommand(app.Say("Create NAME.yaml with a starter working calendar"), skeleton)
+	cmd := app.newFileCommand(app.Tr("Create NAME.yaml with a starter working calendar"), skeleton)
 	app.Flags(cmd).Add(&firstYear, "--from YEAR", "Start with this year; the calendar covers two years, or ten with --zone")
 	app.Flags(cmd).Add(&zone, "--zone ZONE", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
 	return cmd
@@ -71,7 +71,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 // districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. The calendar
 // defaults to the national one, and the procedures to certified copies, except that a plain file needs its own.
 func districtNewCmd(app *app) *cobra.Command {
-	return app.newStarterVerb(app.Say("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
+	return app.newStarterVerb(app.Tr("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
 		func(name, calendar string, isPlain bool) ([]byte, string, error) {
 			definitions := proceduresInFolder()
 			if !isPlain {
@@ -89,8 +89,8 @@ func districtNewCmd(app *app) *cobra.Command {
 func proceduresInFolder() (found []*procedure.Definition) {
 	for _, file := range yamlFiles(".") {
 		text, _ := os.ReadFile(file) // an unreadable file is no procedure
-		definition, _, faults := source.Parse(file, text)
-		if faults.Err() == nil && definition.Name != "" {
+		definition, _, diags := source.Parse(file, text)
+		if diags.Err() == nil && definition.Name != "" {
 			found = append(found, definition)
 		}
 	}
@@ -150,7 +150,7 @@ func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command
 				return err
 			}
 
-			message := a.Say("wrote ") + file + a.Say("; next: motcua ") + next + file
+			message := a.Tr("wrote ") + file + a.Tr("; next: motcua ") + next + file
 			return a.PrintEither(map[string]string{"file": file}, message+"\n")
 		},
 	}

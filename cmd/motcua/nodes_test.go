@@ -138,7 +138,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 					time.Sleep(20 * time.Millisecond)
 					continue // the outcome is unknown, so retry with the same key
 				}
-				var doc view.Answer
+				var doc view.CommandResult
 				err = json.NewDecoder(a.Body).Decode(&doc)
 				_ = a.Body.Close()
 				switch {

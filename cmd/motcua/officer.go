@@ -10,7 +10,7 @@ import (
 )
 
 func officerCmd(app *app) *cobra.Command {
-	return cli.Group("officer", app.Say("Invite officers and choose their notifications"),
+	return cli.Group("officer", app.Tr("Invite officers and choose their notifications"),
 		officerInviteCmd(app), officerNotificationsCmd(app))
 }
 
@@ -19,8 +19,8 @@ func officerInviteCmd(app *app) *cobra.Command {
 	server := "http://127.0.0.1:8080"
 	cmd := &cobra.Command{
 		Use:   "invite",
-		Short: app.Say("Create a link for an officer to set their password"),
-		Long: app.Say(`Print a link with which an officer sets their own password. The link works once and expires after seven
+		Short: app.Tr("Create a link for an officer to set their password"),
+		Long: app.Tr(`Print a link with which an officer sets their own password. The link works once and expires after seven
 days. If the officer forgets the password or loses their phone, create a new link, which lasts three days.
 
 Heads of units, auditors and administrators also need an authenticator app on their phone.`),

@@ -17,8 +17,8 @@ func officerNotificationsCmd(app *app) *cobra.Command {
 	var topics, language, phone *string // nil unless the flag is given
 	cmd := &cobra.Command{
 		Use:   "notifications",
-		Short: app.Say("Show or change the notifications that an officer receives"),
-		Long: app.Say(`Show or change which notifications an officer receives. Officers can also change these settings in the
+		Short: app.Tr("Show or change the notifications that an officer receives"),
+		Long: app.Tr(`Show or change which notifications an officer receives. Officers can also change these settings in the
 web pages.
 
 The server sends notifications only if it runs with --smtp or --notification-gateway. An officer's

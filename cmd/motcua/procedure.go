@@ -20,7 +20,7 @@ import (
 )
 
 func procedureCmd(app *app) *cobra.Command {
-	return cli.Group("procedure", app.Say("Check, show, draw and create procedure files"),
+	return cli.Group("procedure", app.Tr("Check, show, draw and create procedure files"),
 		procedureLintCmd(app), procedureShowCmd(app), procedureGraphCmd(app),
 		procedureNewCmd(app), procedureImportCmd(app), procedureSchemaCmd(app))
 }
@@ -30,15 +30,15 @@ func languageTopic(app *app) *cobra.Command {
 	withoutFences := strings.NewReplacer("```yaml\n", "", "```\n", "")
 	return &cobra.Command{
 		Use:   "language",
-		Short: app.Say("Reference for procedure files: every key, condition and check"),
-		Long:  app.Say("english_reference::%s", withoutFences.Replace(procedures.Reference())),
+		Short: app.Tr("Reference for procedure files: every key, condition and check"),
+		Long:  app.Tr("english_reference::%s", withoutFences.Replace(procedures.Reference())),
 	}
 }
 
 func procedureSchemaCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "schema",
-		Short:   app.Say("Print the JSON Schema of procedure files, for editors"),
+		Short:   app.Tr("Print the JSON Schema of procedure files, for editors"),
 		Example: "  motcua procedure schema > procedure.schema.json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -89,11 +89,11 @@ func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note s
 	}
 
 	if listed.IsWithdrawn {
-		note = s.app.Say("Version %d is withdrawn.\n", shown.Version)
+		note = s.app.Tr("Version %d is withdrawn.\n", shown.Version)
 	}
 	// Usual is the version that most districts run. It has no districts if the procedure is in force nowhere.
 	if usual := all.Usual()[shown.Procedure]; len(usual.Districts) > 0 {
-		note += s.app.Say("This is version %d; the version in force is %s@%d.\n",
+		note += s.app.Tr("This is version %d; the version in force is %s@%d.\n",
 			shown.Version, shown.Procedure, usual.Version)
 	}
 	return note
@@ -103,7 +103,7 @@ func procedureShowCmd(app *app) *cobra.Command {
 	expanded := false
 	cmd := &cobra.Command{
 		Use:     "show FILE|PROCEDURE",
-		Short:   app.Say("Show a procedure"),
+		Short:   app.Tr("Show a procedure"),
 		Example: "  motcua procedure show birth-registration",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -129,7 +129,7 @@ func procedureGraphCmd(app *app) *cobra.Command {
 	format := "mermaid"
 	cmd := &cobra.Command{
 		Use:     "graph FILE|PROCEDURE",
-		Short:   app.Say("Draw a procedure as a diagram"),
+		Short:   app.Tr("Draw a procedure as a diagram"),
 		Example: "  motcua procedure graph birth-registration --format svg > birth.svg",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -165,7 +165,7 @@ func procedureLintCmd(app *app) *cobra.Command {
 	strict := false
 	cmd := &cobra.Command{
 		Use:     "lint FILE|FOLDER...",
-		Short:   app.Say("Check procedure files and report all errors and warnings"),
+		Short:   app.Tr("Check procedure files and report all errors and warnings"),
 		Example: "  motcua procedure lint permit.yaml --strict",
 		Args:    cobra.MinimumNArgs(1),
 		RunE:    func(_ *cobra.Command, args []string) error { return app.lintProcedures(args, strict) },
@@ -193,7 +193,7 @@ func (a *app) lintProcedures(args []string, strict bool) error {
 			lint.AddUnreadable(file, unreadable.Message)
 			continue
 		}
-		lint.Add(file, parsed.machine, parsed.definition, parsed.faults)
+		lint.Add(file, parsed.machine, parsed.definition, parsed.diagnostics)
 	}
 
 	if err := a.Print(lint); err != nil {

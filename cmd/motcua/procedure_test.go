@@ -29,7 +29,7 @@ func TestProcedureLint(t *testing.T) {
 			"a faulty file says all its faults",
 			[]string{faulty},
 			2,
-			[]string{":19:5 clocks.legal.stops: C03 không có", ":28:42 ", ":39:5 ", "1 tệp, 3 lỗi, 0 cảnh báo"},
+			[]string{":19:5 timers.legal.stops: C03 không có", ":28:42 ", ":39:5 ", "1 tệp, 3 lỗi, 0 cảnh báo"},
 			"",
 		},
 		{"warnings only", []string{warned, "--lang=en"}, 0, []string{"C36 this is never used", "1 file, 0 errors, 2 warnings"}, ""},
@@ -66,7 +66,7 @@ func TestProcedureLintJSONIsOneDocument(t *testing.T) {
 			File, Procedure string
 			RulesHash       string `json:"rules_hash"`
 			OK              bool
-			Faults          []struct {
+			Diagnostics     []struct {
 				Line, Col  int
 				Path, Code string
 				Warning    bool
@@ -81,11 +81,11 @@ func TestProcedureLintJSONIsOneDocument(t *testing.T) {
 	if status != 2 || got.OK || got.Errors != 2 || got.Warnings != 1 || len(got.Files) != 3 || !strings.Contains(errw, "none.yaml") {
 		t.Fatalf("status %d, %+v", status, got)
 	}
-	f := got.Files[0].Faults[0]
-	if f.Line != 28 || f.Col != 42 || f.Path != "states.check.moves.submit.to" || f.Code != "C03" || f.Warning || f.Text.VI == "" || f.Text.EN == "" {
-		t.Errorf("first fault = %+v; want the error C03 at 28:42, states.check.moves.submit.to, in both languages", f)
+	f := got.Files[0].Diagnostics[0]
+	if f.Line != 28 || f.Col != 42 || f.Path != "states.check.transitions.submit.to" || f.Code != "C03" || f.Warning || f.Text.VI == "" || f.Text.EN == "" {
+		t.Errorf("first fault = %+v; want the error C03 at 28:42, states.check.transitions.submit.to, in both languages", f)
 	}
-	if last := got.Files[2]; !last.OK || last.Procedure != "house-construction-permit" || len(last.RulesHash) != 64 || !last.Faults[0].Warning {
+	if last := got.Files[2]; !last.OK || last.Procedure != "house-construction-permit" || len(last.RulesHash) != 64 || !last.Diagnostics[0].Warning {
 		t.Errorf("last file = %+v, want house-construction-permit, OK, with a hash and a warning", last)
 	}
 }
@@ -136,11 +136,11 @@ func TestProcedureShow(t *testing.T) {
 		RulesHash string `json:"rules_hash"`
 		TextsHash string `json:"texts_hash"`
 		Version   int
-		Timers    []struct{ Name string } `json:"clocks"`
+		Timers    []struct{ Name string } `json:"timers"`
 		States    []struct {
 			Name, Owner, Outcome string
-			Duty, Allowance      *struct{ VI, EN string }
-			Moves                []struct {
+			Duty, Budget         *struct{ VI, EN string }
+			Transitions          []struct {
 				Event    string
 				By       []string
 				Branches []struct{ To string }
@@ -152,7 +152,7 @@ func TestProcedureShow(t *testing.T) {
 		t.Errorf("procedure show = %+v; want certified-copy version 2, with both hashes and the legal timer first", got)
 	}
 	for _, s := range got.States {
-		open := s.Owner != "" && s.Duty != nil && s.Allowance != nil && len(s.Moves) > 0 && s.Moves[0].Branches != nil
+		open := s.Owner != "" && s.Duty != nil && s.Budget != nil && len(s.Transitions) > 0 && s.Transitions[0].Branches != nil
 		if open == (s.Outcome != "") {
 			t.Errorf("state = %+v; want either an outcome, or an owner, duty, allowance and moves", s)
 		}

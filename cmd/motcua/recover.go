@@ -14,7 +14,7 @@ import (
 )
 
 func recoverCmd(app *app) *cobra.Command {
-	return cli.Group("recover", app.Say("Resume work after a restore, a rollback or a jump of the system clock"),
+	return cli.Group("recover", app.Tr("Resume work after a restore, a rollback or a jump of the system clock"),
 		recoverApproveCmd(app), recoverSnapshotCmd(app), recoverClockCmd(app))
 }
 
@@ -23,8 +23,8 @@ func recoverApproveCmd(app *app) *cobra.Command {
 	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "approve",
-		Short: app.Say("Approve a restored database, so that it sends messages and accepts tokens"),
-		Long: app.Say(`Approve a database that was restored, moved or rolled back. Until then, it sends no messages, deletes no
+		Short: app.Tr("Approve a restored database, so that it sends messages and accepts tokens"),
+		Long: app.Tr(`Approve a database that was restored, moved or rolled back. Until then, it sends no messages, deletes no
 backups and accepts no API tokens. Officers can sign in and work meanwhile. Never approve a test copy.
 
 First repeat the changes that were lost. Revoke tokens again (token list, token revoke), because the
@@ -58,8 +58,8 @@ func recoverSnapshotCmd(app *app) *cobra.Command {
 	var district string
 	cmd := &cobra.Command{
 		Use:   "snapshot",
-		Short: app.Say("Record that the database was rolled back to a snapshot"),
-		Long: app.Say(`Record that the database was rolled back, and may have lost recent work. motcua detects a restored backup
+		Short: app.Tr("Record that the database was rolled back to a snapshot"),
+		Long: app.Tr(`Record that the database was rolled back, and may have lost recent work. motcua detects a restored backup
 and a failover, but it cannot detect that a whole disk or virtual machine was rolled back to a snapshot.
 In that case, run this command before you start the server.
 

@@ -17,8 +17,8 @@ import (
 func recoverClockCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "clock DATE TIME",
-		Short: app.Say("Confirm the system clock after a jump or a long downtime"),
-		Long: app.Say(`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
+		Short: app.Tr("Confirm the system clock after a jump or a long downtime"),
+		Long: app.Tr(`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
 of downtime, motcua rejects commands and fires no timers until you correct or confirm the time.
 
 If the clock is wrong, correct it; you do not need this command. If the clock is right, read the date
@@ -50,7 +50,7 @@ func confirmClock(ctx context.Context, sess *session, args []string) error {
 		if _, err := app.Backup(ctx, sess.engine, file, backup.Options{}); err != nil {
 			return err
 		}
-		fmt.Fprintln(app.Err, app.Say("Backed up to"), file)
+		fmt.Fprintln(app.Err, app.Tr("Backed up to"), file)
 		return nil
 	}
 	doc, err := admin.For(sess.Client).ConfirmClock(ctx, stated, backUp)

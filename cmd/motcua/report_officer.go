@@ -12,8 +12,8 @@ func reportOfficerCmd(app *app) *cobra.Command {
 	var district, officer, period, at string
 	cmd := &cobra.Command{
 		Use:   "officer",
-		Short: app.Say("Show an officer's work log, what they hold, and their excess"),
-		Long: app.Say(`Show an officer's work log for a period, for self-assessment. It lists the cases that the officer
+		Short: app.Tr("Show an officer's work log, what they hold, and their excess"),
+		Long: app.Tr(`Show an officer's work log for a period, for self-assessment. It lists the cases that the officer
 received and the steps that they held or ended, whether or not they finished them. A step belongs to the
 period in which they ended it or, if they did not, last held it.
 

@@ -13,8 +13,8 @@ func reportProcedureCmd(app *app) *cobra.Command {
 	var district, period, at string
 	cmd := &cobra.Command{
 		Use:   "procedure PROCEDURE",
-		Short: app.Say("Show where a procedure's cases queue, and how long each step takes"),
-		Long: app.Say(`Show the figures of a procedure's process map in one district. Each step has the cases that are in it
+		Short: app.Tr("Show where a procedure's cases queue, and how long each step takes"),
+		Long: app.Tr(`Show the figures of a procedure's process map in one district. Each step has the cases that are in it
 now, the median and the 90th percentile of its working time, and its excess. The step with the most
 excess is the bottleneck. Only excess that made a case late counts. Repeated visits to a step add up.
 

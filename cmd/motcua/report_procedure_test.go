@@ -25,7 +25,7 @@ version: 1
 title: Biển hiệu | Signboard
 legal: {basis: [Quy chế]}
 roles: {clerk: Văn thư | Clerk, head: Trưởng phòng | Head}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế], within: 12 working hours}
 open: {title: Nhận | Receive, by: [clerk], to: check}
 states:
@@ -33,13 +33,13 @@ states:
     owner: clerk
     duty: Kiểm tra | Check
     within: 8 working hours
-    moves:
+    transitions:
       submit: {title: Trình | Submit, to: decide}
   decide:
     owner: head
     duty: Quyết định | Decide
     within: 4 working hours
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: granted}
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: check}
   granted: {title: Đã cấp | Granted, outcome: done}
@@ -242,14 +242,14 @@ func TestTheFiguresOfAProcedureEqualThoseOfItsEventLog(t *testing.T) {
 			got[step.Step+" measured"] = step.Measured
 			got[step.Step+" median"] = int(*step.MedianSeconds / 60)
 			got[step.Step+" p90"] = int(*step.P90Seconds / 60)
-			got[step.Step+" excess"] = int(step.ExcessSeconds / 60)
+			got[step.Step+" excess"] = int(step.OverrunSeconds / 60)
 		}
-		for _, move := range doc.Moves {
+		for _, transition := range doc.Transitions {
 			from := ""
-			if move.From != nil {
-				from = *move.From
+			if transition.From != nil {
+				from = *transition.From
 			}
-			got[from+">"+move.To] = move.Count
+			got[from+">"+transition.To] = transition.Count
 		}
 
 		want := figuresFromLog(cases, week)

@@ -24,8 +24,8 @@ func restoreCmd(app *app) *cobra.Command {
 	var district string
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
-		Short: app.Say("Restore a backup, or move a district in from another database"),
-		Long: app.Say(`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
+		Short: app.Tr("Restore a backup, or move a district in from another database"),
+		Long: app.Tr(`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
 --db names. A restore is atomic and never overwrites data. If it is interrupted, run it again.
 
 With --district, the command restores one district into a database that other districts may be using.
@@ -123,7 +123,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	}
 	defer to.close()
 
-	bar := a.Progress(-1, a.Say("Restoring"))
+	bar := a.Progress(-1, a.Tr("Restoring"))
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	result, epochs, err := backup.Restore(ctx, to.engine, from.store, options)
 	bar.Done()

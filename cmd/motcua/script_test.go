@@ -74,7 +74,7 @@ func runScripts(t *testing.T, empty string) {
 			return empty != "", nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"base":      keepBase,
+			"etag":      keepETag,
 			"exits":     exits,
 			"untouched": untouched,
 			"alter":     alter,
@@ -176,11 +176,11 @@ func alter(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 // keepBase is the script command "base NAME". It sets the variable NAME to the base in the last command's JSON.
-func keepBase(ts *testscript.TestScript, neg bool, args []string) {
-	var doc struct{ Base string }
+func keepETag(ts *testscript.TestScript, neg bool, args []string) {
+	var doc struct{ ETag string }
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &doc))
-	if neg || len(args) != 1 || doc.Base == "" {
+	if neg || len(args) != 1 || doc.ETag == "" {
 		ts.Fatalf("usage: base NAME, after a command that prints a base")
 	}
-	ts.Setenv(args[0], doc.Base)
+	ts.Setenv(args[0], doc.ETag)
 }

@@ -24,15 +24,15 @@ func (s *serve) enabledBuiltins() []string {
 
 // checkSettings returns the faults of the server's settings, including those of --builtins.
 func (s *serve) checkSettings() []i18n.Text {
-	faults := s.Check()
+	diags := s.Check()
 	known := engine.AllBuiltins()
 	for _, event := range s.enabledBuiltins() {
 		if !slices.Contains(known, event) {
-			faults = append(faults, i18n.T("--builtins: %q is not a built-in command; write all, none, or a list from: %s",
+			diags = append(diags, i18n.T("--builtins: %q is not a built-in command; write all, none, or a list from: %s",
 				event, strings.Join(known, ", ")))
 		}
 	}
-	return faults
+	return diags
 }
 
 // checkBuiltinsChosen refuses to serve the database of a program that embeds the engine, unless --builtins is given.

@@ -58,9 +58,9 @@ func TestServeNeedsBuiltinsForTheDatabaseOfAProgram(t *testing.T) {
 
 func TestServeRefusesAnUnknownBuiltin(t *testing.T) {
 	for _, list := range []string{"claim,undo", "all,claim"} {
-		faults := serveWith(t, "--builtins", list).checkSettings()
-		if len(faults) != 1 || !strings.Contains(faults[0].EN, "is not a built-in command") {
-			t.Errorf("--builtins %s has the faults %v, want one about a built-in command", list, faults)
+		diags := serveWith(t, "--builtins", list).checkSettings()
+		if len(diags) != 1 || !strings.Contains(diags[0].EN, "is not a built-in command") {
+			t.Errorf("--builtins %s has the faults %v, want one about a built-in command", list, diags)
 		}
 	}
 }

@@ -60,14 +60,14 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 func (s *serve) announce(addresses map[string]string, setupLink string) {
 	local := addresses["url"]
 	remote := addresses["https_url"] // "" unless listenHTTPS has opened a listener
-	lines := []string{s.Say("Running at ") + local}
+	lines := []string{s.Tr("Running at ") + local}
 	// With --public-url the two addresses can be the same, and one line is then enough.
 	if remote != "" && remote != local {
-		lines = append(lines, s.Say("Other machines open ")+remote)
+		lines = append(lines, s.Tr("Other machines open ")+remote)
 	}
 	if remote != "" && s.ACME == "" { // browsers do not trust the certificate that motcua creates
 		trustPage := "http" + strings.TrimPrefix(remote, "https") + "/trust"
-		lines = append(lines, s.Say("On each machine, first install the certificate from ")+trustPage)
+		lines = append(lines, s.Tr("On each machine, first install the certificate from ")+trustPage)
 	}
 
 	page := strings.TrimSuffix(local, "/")
@@ -76,15 +76,15 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 		path := "/setup?link=" + setupLink
 		page += path
 		addresses["setup_url"] = page
-		lines = append(lines, "", s.Say("There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
+		lines = append(lines, "", s.Tr("There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
 		// Without a desktop, the link must be opened on another machine. It is not repeated if it is the same.
 		if remote != "" && remote+path != page && !s.HasDesktop() {
-			lines = append(lines, s.Say("or from another machine:"), "  "+remote+path)
+			lines = append(lines, s.Tr("or from another machine:"), "  "+remote+path)
 		}
 	}
 
 	if s.isClicked {
-		lines = append(lines, "", s.Say("Keep this window open: closing it stops motcua."))
+		lines = append(lines, "", s.Tr("Keep this window open: closing it stops motcua."))
 	}
 	_ = s.PrintEither(addresses, strings.Join(lines, "\n")+"\n")
 

@@ -15,7 +15,7 @@ import (
 func versionCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: app.Say("Print the version of motcua"),
+		Short: app.Tr("Print the version of motcua"),
 		Args:  cobra.NoArgs,
 		RunE:  app.printVersion,
 	}
@@ -23,7 +23,7 @@ func versionCmd(app *app) *cobra.Command {
 
 func (a *app) printVersion(*cobra.Command, []string) error {
 	b := thisBuild()
-	return a.PrintEither(b, b.line(a.Say))
+	return a.PrintEither(b, b.line(a.Tr))
 }
 
 // release is the version that release/build.sh gives the program. It overrides the one that Go recorded.
@@ -108,16 +108,16 @@ func readCheckout(folder string) (revision string, modified, ok bool) {
 }
 
 // line returns b as one line, in the language that say chooses.
-func (b buildInfo) line(say func(msg i18n.Msg, args ...any) string) string {
+func (b buildInfo) line(tr func(msg i18n.Msg, args ...any) string) string {
 	commit := "commit " + b.Revision[:min(12, len(b.Revision))]
 	if b.Modified {
-		commit += say(", modified")
+		commit += tr(", modified")
 	}
 
 	what := b.Version
 	switch {
 	case b.Checkout != "":
-		what += say(", built from ") + b.Checkout + say(" (now at ") + commit + ")"
+		what += tr(", built from ") + b.Checkout + tr(" (now at ") + commit + ")"
 	case b.Revision != "":
 		what += " (" + commit + ")"
 	}

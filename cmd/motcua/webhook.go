@@ -13,7 +13,7 @@ import (
 )
 
 func webhookCmd(app *app) *cobra.Command {
-	return cli.Group("webhook", app.Say("Manage webhooks, which notify other programs when a case changes"),
+	return cli.Group("webhook", app.Tr("Manage webhooks, which notify other programs when a case changes"),
 		webhookAddCmd(app), webhookChangeCmd(app), webhookListCmd(app), webhookRemoveCmd(app), webhookRetryCmd(app))
 }
 
@@ -22,8 +22,8 @@ func webhookAddCmd(app *app) *cobra.Command {
 	var procedures []string
 	cmd := &cobra.Command{
 		Use:   "add URL",
-		Short: app.Say("Add a webhook and print its secret once"),
-		Long: app.Say(`Add a webhook. The server then posts each new journal entry of the district to URL, signed according to
+		Short: app.Tr("Add a webhook and print its secret once"),
+		Long: app.Tr(`Add a webhook. The server then posts each new journal entry of the district to URL, signed according to
 Standard Webhooks. You do not need to restart the server.
 
 Events contain the ids of officers, but no personal values and no confidential cases. To post to an
@@ -63,7 +63,7 @@ func webhookListCmd(app *app) *cobra.Command {
 	var district string
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: app.Say("List the webhooks and their failures"),
+		Short: app.Tr("List the webhooks and their failures"),
 		Args:  cobra.NoArgs,
 		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -92,8 +92,8 @@ func webhookChangeCmd(app *app) *cobra.Command {
 	var change webhook.Change
 	cmd := oneWebhookCmd(app, &cobra.Command{
 		Use:   "change ID",
-		Short: app.Say("Change a webhook's URL or secret without losing events"),
-		Long: app.Say(`Change a webhook's URL or secret. The webhook keeps its position, and undelivered events are posted at once.
+		Short: app.Tr("Change a webhook's URL or secret without losing events"),
+		Long: app.Tr(`Change a webhook's URL or secret. The webhook keeps its position, and undelivered events are posted at once.
 A new secret is printed only once.
 
 Changing a webhook, even without flags, makes you its author and ends any suspension.`),
@@ -114,7 +114,7 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 		// change is also how a webhook is taken over after its author has left, who may still know the secret.
 		if !change.NewSecret {
 			defer s.advise("The secret is unchanged. If somebody who has left knows it, run motcua webhook change %s --new-secret.", id)
-			return app.PrintEither(doc, app.Say("Webhook %s is changed.\n", id))
+			return app.PrintEither(doc, app.Tr("Webhook %s is changed.\n", id))
 		}
 		// Change retries at once, but a receiver that checks signatures refuses those posts until it has the new
 		// secret. So the user is told to retry again after handing it over.
@@ -131,7 +131,7 @@ Changing a webhook, even without flags, makes you its author and ends any suspen
 func webhookRemoveCmd(app *app) *cobra.Command {
 	return oneWebhookCmd(app, &cobra.Command{
 		Use:   "remove ID",
-		Short: app.Say("Remove a webhook and discard its undelivered events"),
+		Short: app.Tr("Remove a webhook and discard its undelivered events"),
 	}, func(ctx context.Context, s *session, id string) error {
 		dropped, err := webhook.For(s.Client).Remove(ctx, id)
 		if err != nil {
@@ -143,15 +143,15 @@ func webhookRemoveCmd(app *app) *cobra.Command {
 			return err
 		}
 		doc.Dropped = &dropped
-		return app.PrintEither(doc, app.Say("Webhook %s is removed. Undelivered events that are dropped: %d.\n", id, dropped))
+		return app.PrintEither(doc, app.Tr("Webhook %s is removed. Undelivered events that are dropped: %d.\n", id, dropped))
 	})
 }
 
 func webhookRetryCmd(app *app) *cobra.Command {
 	return oneWebhookCmd(app, &cobra.Command{
 		Use:   "retry ID",
-		Short: app.Say("Retry a webhook's undelivered events now"),
-		Long: app.Say(`Retry a webhook's undelivered events now, including those that the receiver rejected permanently.
+		Short: app.Tr("Retry a webhook's undelivered events now"),
+		Long: app.Tr(`Retry a webhook's undelivered events now, including those that the receiver rejected permanently.
 
 The server retries other failed deliveries by itself, with increasing delays and no limit on attempts.
 Use this command to skip the delay after you have fixed the receiver.`),
@@ -163,7 +163,7 @@ Use this command to skip the delay after you have fixed the receiver.`),
 		if err != nil {
 			return err
 		}
-		return app.PrintEither(doc, app.Say("A running server now posts the parked cases of %s again.\n", id))
+		return app.PrintEither(doc, app.Tr("A running server now posts the parked cases of %s again.\n", id))
 	})
 }
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -19,7 +19,7 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 		return x.checkCalendar(ctx, std)
 	}
 
-	check := districts.DraftCheck{Before: std.Keeper, After: std.after, Members: std.followers[1:]}
+	check := districts.DraftCheck{Before: std.StandardOwner, After: std.after, Members: std.followers[1:]}
 	check.MayShareCode = func(string) bool { return x.req.IsVariant || x.req.Withdraw }
 	for _, changed := range std.changes {
 		check.Changed = append(check.Changed, changed.published)
@@ -51,7 +51,7 @@ func (x *adopter) checkHidden(std *standard, check *districts.DraftCheck) {
 	}
 
 	only := std.changes[0]
-	std.hidesSubject = !slices.ContainsFunc(check.Districts, func(district *register.State) bool {
+	std.hidesSubject = !slices.ContainsFunc(check.Districts, func(district *configlog.State) bool {
 		return only.concerns(district) && check.Runs(district, only.Procedure, only.Version)
 	})
 	isAnswered := slices.ContainsFunc(check.Districts, only.concerns) // its only department may be down
@@ -71,12 +71,12 @@ func (x *adopter) refuse(msg i18n.Msg, args ...any) {
 }
 
 // listUnbound refuses the roles of a procedure that a district must bind, and lists the offices that nobody binds.
-func (x *adopter) listUnbound(arrival districts.Arrival, all []*register.State) {
+func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State) {
 	org := arrival.District.Timeline.Latest()
 	machine := arrival.Machine
 	required := source.UnboundRoles(org, machine)
 	for _, role := range machine.Roles {
-		binds := func(d *register.State) bool { return d.Timeline.Latest().BoundUnits(machine.Name, role.Name) != nil }
+		binds := func(d *configlog.State) bool { return d.Timeline.Latest().BoundUnits(machine.Name, role.Name) != nil }
 		isRequired := slices.Contains(required, role.Name)
 		if !isRequired && (!machine.IsOffice(role.Name) || slices.ContainsFunc(all, binds)) {
 			continue
@@ -141,7 +141,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 		return nil
 	}
 	start := std.changes[0].at
-	current := std.Keeper.LatestCalendar()
+	current := std.StandardOwner.LatestCalendar()
 	before := current.Data()
 	after := x.req.Calendar.Data()
 	format := current.Zone().FormatDate
@@ -162,8 +162,8 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 			x.refuse("%v: %v", district.Title, i18n.ErrorText(err))
 		}
 
-		differs := len(records) > 0 && records[0].Kind == register.CalendarKind
-		if differs && !x.bringsCalendarTo(district) && !district.IsBehind(std.Keeper, std.Now) {
+		differs := len(records) > 0 && records[0].Kind == configlog.CalendarKind
+		if differs && !x.bringsCalendarTo(district) && !district.IsBehind(std.StandardOwner, std.Now) {
 			x.refuse("edition «%s» is in force with other contents; give the changed calendar a new «edition»", after.Edition)
 		}
 	}
@@ -174,7 +174,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 	adopted := std.changes[0]
 	next := x.req.Calendar.Data()
-	for _, later := range std.Keeper.Adoptions(register.BaseCalendar) {
+	for _, later := range std.StandardOwner.Adoptions(configlog.BaseCalendar) {
 		isOther := districts.CalendarEdition(*later.Calendar) != districts.CalendarEdition(next)
 		follows := isOther && later.From.After(adopted.at) && !later.HasEnded(adopted.at)
 		if follows && districts.IsShorter(*later.Calendar, next) {
@@ -184,7 +184,7 @@ func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 
 	for _, district := range std.followers {
 		current := district.LatestCalendar().Data()
-		if scheduled := std.Keeper.AdoptionFor(district, register.BaseCalendar, adopted.at); scheduled.Calendar != nil {
+		if scheduled := std.StandardOwner.AdoptionFor(district, configlog.BaseCalendar, adopted.at); scheduled.Calendar != nil {
 			current = *scheduled.Calendar
 		}
 		if !adopted.concerns(district) || !districts.IsShorter(next, current) {

@@ -36,8 +36,8 @@ legal: {basis: [Luật]}
 roles: {%s}
 open: {title: Nộp | File, by: desk, to: work}
 states:
-  work: {owner: desk, duty: Soạn | Draft, within: %d working days, moves: {pass: {title: Trình | Pass, to: sign}}}
-  sign: {owner: %s, duty: Ký | Sign, within: 1 working day, moves: {sign: {title: Ký | Sign, to: done}}}
+  work: {owner: desk, duty: Soạn | Draft, within: %d working days, transitions: {pass: {title: Trình | Pass, to: sign}}}
+  sign: {owner: %s, duty: Ký | Sign, within: 1 working day, transitions: {sign: {title: Ký | Sign, to: done}}}
   done: {title: Xong | Done, outcome: done}
 `, version, "desk: Một cửa | Desk, "+signer+": Người ký | Signatory", 10-version, signer)}
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -131,7 +131,7 @@ const approvalsAtOnce = 8
 
 // approval returns the response of [Client.Approval], and the registers of the districts that wait. An error comes
 // with the epochs that were found before it, which already show that the database awaits approval.
-func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.State, err error) {
+func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog.State, err error) {
 	doc.Epochs = []view.Epoch{}
 	districts, err := c.Rights.DistrictsFor(ctx, auth.OpEpochApprove)
 	if err != nil {
@@ -155,7 +155,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 		if meta.UnapprovedSince.IsZero() {
 			continue
 		}
-		state, err := c.Districts.Register(ctx, meta.District)
+		state, err := c.Districts.ConfigLog(ctx, meta.District)
 		if err != nil {
 			return doc, nil, err
 		}
@@ -178,7 +178,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*register.
 }
 
 // metadataOf returns the metadata of the named districts.
-func (c *call) metadataOf(ctx context.Context, districts []string) ([]*register.Metadata, error) {
+func (c *call) metadataOf(ctx context.Context, districts []string) ([]*configlog.Metadata, error) {
 	if len(districts) == 0 {
 		return nil, nil
 	}
@@ -191,18 +191,18 @@ func (c *call) metadataOf(ctx context.Context, districts []string) ([]*register.
 }
 
 // recordApproval approves a district, unless it has begun another epoch since its register was seen.
-func (c *call) recordApproval(ctx context.Context, seen *register.State, by string) error {
+func (c *call) recordApproval(ctx context.Context, seen *configlog.State, by string) error {
 	epoch := seen.LastSignOut().ID
 	defer c.Hooks.Wake(seen.District)
 
-	return c.Districts.AppendEvidence(ctx, seen.District, by, func(s *register.State) ([]register.Record, error) {
+	return c.Districts.AppendEvidence(ctx, seen.District, by, func(s *configlog.State) ([]configlog.Record, error) {
 		switch {
 		case s.LastSignOut().ID != epoch:
 			return nil, errApprovalIsStale()
 		case !s.AwaitsApproval():
 			return nil, nil
 		}
-		return []register.Record{register.Evidence(register.ApprovalKind, epoch, struct{}{})}, nil
+		return []configlog.Record{configlog.Evidence(configlog.ApprovalKind, epoch, struct{}{})}, nil
 	})
 }
 

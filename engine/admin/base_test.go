@@ -93,7 +93,7 @@ func TestAnExportThatItsProvincesFileMakesStaleIsToldToLoadThatFileFirst(t *test
 		Must(t, err)
 		return edited(exported.File, "chi:", "cam:")
 	}
-	renaming := edited(standardKeeper, "title: Desk", "title: Front desk")
+	renaming := edited(standardOwner, "title: Desk", "title: Front desk")
 
 	_, err := admin.For(p.Client).LoadDistricts(t.Context(), districtFiles(renaming, hiring()), admin.LoadOptions{})
 	if !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), "first load the province's file alone") {
@@ -110,7 +110,7 @@ type interruptingStore struct {
 	interrupt func()
 }
 
-func (s *interruptingStore) Append(ctx context.Context, district string, after int64, records []store.RegisterRecord) error {
+func (s *interruptingStore) Append(ctx context.Context, district string, after int64, records []store.ConfigLogRecord) error {
 	if interrupt := s.interrupt; interrupt != nil {
 		s.interrupt = nil
 		interrupt()

@@ -8,10 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/clock"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -109,9 +109,9 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 		return errmap.Wrap(err)
 	}
 
-	gap := register.Gap{From: untrusted.Trusted, To: untrusted.Seen}
+	gap := configlog.Gap{From: untrusted.Trusted, To: untrusted.Seen}
 	for _, d := range districts {
-		state, err := c.Node.Registers.Refresh(ctx, d.Name)
+		state, err := c.Node.ConfigLogs.Refresh(ctx, d.Name)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -123,7 +123,9 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 		if err != nil {
 			return err
 		}
-		records := func(s *register.State, at time.Time) ([]register.Record, error) { return s.RecordsForGap(gap, by, at) }
+		records := func(s *configlog.State, at time.Time) ([]configlog.Record, error) {
+			return s.RecordsForGap(gap, by, at)
+		}
 		if _, err := c.Districts.AppendAt(ctx, d.Name, untrusted.Seen, records); err != nil {
 			return err
 		}

@@ -13,11 +13,11 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -27,7 +27,7 @@ import (
 //
 // The caller needs [auth.OpProcedureShow].
 func (c Client) Coverage(ctx context.Context) (Coverage, error) {
-	ctx, call, err := c.begin(ctx, core.RegisterQuery)
+	ctx, call, err := c.begin(ctx, core.ConfigLogQuery)
 	if err != nil {
 		return Coverage{}, err
 	}
@@ -117,7 +117,7 @@ func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*
 }
 
 // addDistrict adds the exceptions and vacancies of one district.
-func (s *survey) addDistrict(ctx context.Context, meta *register.Metadata) error {
+func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) error {
 	switch {
 	case meta.HasLeft: // another database has its register now
 		return nil
@@ -132,7 +132,7 @@ func (s *survey) addDistrict(ctx context.Context, meta *register.Metadata) error
 		}
 	}
 
-	state, err := s.Districts.Register(ctx, meta.District)
+	state, err := s.Districts.ConfigLog(ctx, meta.District)
 	if err != nil {
 		return err
 	}
@@ -148,13 +148,13 @@ func (s *survey) addDistrict(ctx context.Context, meta *register.Metadata) error
 }
 
 // compare adds the differences between a member and the standard.
-func (s *survey) compare(ctx context.Context, member *register.State) error {
+func (s *survey) compare(ctx context.Context, member *configlog.State) error {
 	// A province that is not among the districts that answer is not asked again for each of its members.
-	if s.doc.Titles[member.Keeper()] == "" || s.differs[member.Keeper()] {
+	if s.doc.Titles[member.StandardOwner()] == "" || s.differs[member.StandardOwner()] {
 		s.addUnreachable(member.District)
 		return nil
 	}
-	province, err := s.Districts.Register(ctx, member.Keeper())
+	province, err := s.Districts.ConfigLog(ctx, member.StandardOwner())
 	if err != nil {
 		return err
 	}
@@ -188,7 +188,7 @@ func (s *survey) compare(ctx context.Context, member *register.State) error {
 }
 
 // hasStandardUnits reports whether a member has the units and bindings of the standard, whatever it says it has copied.
-func (s *survey) hasStandardUnits(province, member *register.State) bool {
+func (s *survey) hasStandardUnits(province, member *configlog.State) bool {
 	org := member.Timeline.Latest()
 	if province.Timeline.Latest().Wards() == nil {
 		return false
@@ -213,7 +213,7 @@ func (s *survey) hasStandardUnits(province, member *register.State) bool {
 
 // compareVersions adds the procedures in which a member has not the version that is meant for it, or a ward has not
 // that of the other wards. Each department has procedures of its own.
-func (s *survey) compareVersions(province, member *register.State, now time.Time) {
+func (s *survey) compareVersions(province, member *configlog.State, now time.Time) {
 	org := member.Timeline.Latest()
 	for name, title := range s.procedures {
 		version := org.Version(name)
@@ -228,7 +228,7 @@ func (s *survey) compareVersions(province, member *register.State, now time.Time
 }
 
 // compareCalendars compares the working hours of every day, so that it does not matter how a difference came about.
-func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calendar, member *register.State) error {
+func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calendar, member *configlog.State) error {
 	add := func(subject string, title i18n.Text) { s.add(member.District, ExceptionCalendar, subject, title) }
 	own := member.LatestCalendar()
 	data := own.Data()
@@ -265,7 +265,7 @@ func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calend
 // differingDays returns the days on which a member has other hours than the standard. It leaves out the past days
 // before the receipt of every open case, because they can move no due date any more.
 func (s *survey) differingDays(
-	ctx context.Context, standard *calendar.Calendar, member *register.State,
+	ctx context.Context, standard *calendar.Calendar, member *configlog.State,
 ) (dates []calendar.Date, err error) {
 	own := member.LatestCalendar()
 	data := own.Data()

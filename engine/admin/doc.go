@@ -20,7 +20,7 @@
 //     file for editing. A program that keeps the staff in its own tables calls [engine.Engine.SetStaff] instead.
 //   - [Client.DistrictHistory] lists the recorded changes and the plans. A plan is a change that waits for its date;
 //     [Client.CancelPlan] discards a planned file.
-//   - [Client.ForgetOfficer] erases an officer's personal data.
+//   - [Client.EraseOfficer] erases an officer's personal data.
 //
 // # Procedures
 //

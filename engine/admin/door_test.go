@@ -225,7 +225,7 @@ states:
     owner: desk
     duty: Tính phí | Assess the fee
     within: 2 working days
-    moves:
+    transitions:
       assessed: {title: Đã tính | Assessed, to: consult}
   consult:
     owner: desk
@@ -233,9 +233,9 @@ states:
     waits_for: child
     within: 5 working days
     opens: {fire: {at: police, within: 3 working days}}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
-  sign: {owner: desk, duty: Ký | Sign, within: 1 working day, moves: {grant: {title: Cấp | Grant, to: granted}}}
+  sign: {owner: desk, duty: Ký | Sign, within: 1 working day, transitions: {grant: {title: Cấp | Grant, to: granted}}}
   granted: {title: Đã cấp | Granted, outcome: done}
 `
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/register"
 )
 
 // countOpenCases adds to version.OpenCases the open cases of a lineage that are not on version.To. That includes the
 // cases of versions which were replaced long ago, or by a pilot. district is the register before the change.
-func (c *call) countOpenCases(ctx context.Context, district *register.State, version *VersionChange) error {
+func (c *call) countOpenCases(ctx context.Context, district *configlog.State, version *VersionChange) error {
 	if !c.mayHaveOtherVersions(ctx, district, version) {
 		return nil
 	}
@@ -32,17 +32,17 @@ func (c *call) countOpenCases(ctx context.Context, district *register.State, ver
 
 // mayHaveOtherVersions reports whether a lineage has ever run another version of a procedure than version.To. Asking
 // the registers first saves a query for each ward and procedure when a whole catalogue is imported.
-func (c *call) mayHaveOtherVersions(ctx context.Context, district *register.State, version *VersionChange) bool {
+func (c *call) mayHaveOtherVersions(ctx context.Context, district *configlog.State, version *VersionChange) bool {
 	if district.Position == 0 { // the change creates the district
 		return false
 	}
 	isOther := func(number int) bool { return number != 0 && number != version.To }
-	hasRunOther := func(log *register.State) bool {
+	hasRunOther := func(log *configlog.State) bool {
 		return slices.ContainsFunc(log.Timeline.Versions(version.Procedure), isOther)
 	}
 
 	return hasRunOther(district) || slices.ContainsFunc(district.Timeline.Latest().Continues(), func(id string) bool {
-		continued, err := c.Node.Registers.Get(ctx, id)
+		continued, err := c.Node.ConfigLogs.Get(ctx, id)
 		return err == nil && hasRunOther(continued) // the cases of an unreadable district cannot be counted anyway
 	})
 }
@@ -51,23 +51,23 @@ func (c *call) mayHaveOtherVersions(ctx context.Context, district *register.Stat
 // does not change, and so has no VersionChange yet, but it may still have cases of earlier versions.
 func (b *effectBuilder) countInPilots(ctx context.Context) error {
 	// wards has the register of each listed ward, by its index in the effect.
-	wards := map[int]*register.State{}
+	wards := map[int]*configlog.State{}
 	rollouts := map[string][]VersionChange{} // by province
 	for i, doc := range b.doc.Districts {
-		ward := b.Node.Registers.Cached(doc.District)
+		ward := b.Node.ConfigLogs.Cached(doc.District)
 		if ward == nil || doc.IsOnlyNamed || b.authorised[doc.District] || !ward.Timeline.Latest().IsWard() {
 			continue
 		}
 		wards[i] = ward
 		for _, version := range doc.Versions {
 			rollout := VersionChange{Procedure: version.Procedure, Title: version.Title}
-			rollouts[ward.Keeper()] = appendNew(rollouts[ward.Keeper()], rollout)
+			rollouts[ward.StandardOwner()] = appendNew(rollouts[ward.StandardOwner()], rollout)
 		}
 	}
 
 	for i, ward := range wards {
 		doc := &b.doc.Districts[i]
-		for _, unchanged := range rollouts[ward.Keeper()] {
+		for _, unchanged := range rollouts[ward.StandardOwner()] {
 			isCounted := func(version VersionChange) bool { return version.Procedure == unchanged.Procedure }
 			if slices.ContainsFunc(doc.Versions, isCounted) {
 				continue

@@ -76,7 +76,7 @@ func (p testProvince) stepDues(wards []string) map[string]int64 {
 	dues := map[string]int64{}
 	for _, ward := range wards {
 		for _, row := range p.Rows(ward) {
-			dues[row.ID] = row.Visit.Due.Unix()
+			dues[row.ID] = row.StepTimer.Due.Unix()
 		}
 	}
 	return dues
@@ -101,7 +101,7 @@ func TestAHolidaysPreviewListsExactlyTheCasesThatMove(t *testing.T) {
 	before := p.stepDues(wards)
 
 	start := time.Now()
-	preview := p.loadAll(admin.LoadOptions{DryRun: true}, standardKeeper+dayOff(14))
+	preview := p.loadAll(admin.LoadOptions{DryRun: true}, standardOwner+dayOff(14))
 	t.Logf("the preview took %v", time.Since(start))
 	listed := map[string][2]int64{}
 	for _, district := range preview.Districts {
@@ -110,7 +110,7 @@ func TestAHolidaysPreviewListsExactlyTheCasesThatMove(t *testing.T) {
 		}
 	}
 
-	p.Load(standardKeeper + dayOff(14))
+	p.Load(standardOwner + dayOff(14))
 	moved := map[string][2]int64{}
 	for id, due := range p.stepDues(wards) {
 		if due != before[id] {
@@ -127,7 +127,7 @@ func TestAPreviewKeepsEachChangeToOneRegister(t *testing.T) {
 	p.file("a")
 	// The ward first copies the holiday, and then gets another officer, which moves nothing.
 	ward := edited(followingWard("a"), "chi:", "cam:")
-	effect := p.loadAll(admin.LoadOptions{DryRun: true}, ward, standardKeeper+dayOff(3))
+	effect := p.loadAll(admin.LoadOptions{DryRun: true}, ward, standardOwner+dayOff(3))
 	wantOutline(t, effect, "province changed 0, a changed 1, b changed 0")
 }
 
@@ -137,7 +137,7 @@ func TestADryRunLeavesNoTrace(t *testing.T) {
 	db.Inject(storetest.Fault{})
 	for _, on := range []calendar.Date{0, dayAfter(1)} {
 		p.loadAll(admin.LoadOptions{DryRun: true, On: on},
-			standardKeeper+dayOff(3), followingWard("new"), string(letterFile(4, "chair").Text))
+			standardOwner+dayOff(3), followingWard("new"), string(letterFile(4, "chair").Text))
 		adoption := admin.Adoption{Files: []source.File{letterFile(5, "boss")}, DryRun: true, On: on}
 		Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), adoption)))
 	}
@@ -158,7 +158,7 @@ func TestARefusedFileKeepsAllFilesFromLoading(t *testing.T) {
 	p, db := newStandard(t)
 	db.Inject(storetest.Fault{})
 	const contradiction = "calendar: weekdays\n"
-	files := districtFiles(standardKeeper+dayOff(3), followingWard("a")+contradiction, followingWard("b")+contradiction)
+	files := districtFiles(standardOwner+dayOff(3), followingWard("a")+contradiction, followingWard("b")+contradiction)
 	_, err := admin.For(p.Client).LoadDistricts(t.Context(), append(files, letterFile(4, "boss")), admin.LoadOptions{})
 	wantText(t, fmt.Sprint(err), "1.yaml", "2.yaml")
 	wantNoWrite(t, db)
@@ -181,7 +181,7 @@ func TestRepeatingAnInterruptedLoadFinishesIt(t *testing.T) {
 func TestADatedChangeIsShownAsIfMadeToday(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
-	effect := p.loadAll(admin.LoadOptions{On: dayAfter(1)}, standardKeeper+dayOff(3))
+	effect := p.loadAll(admin.LoadOptions{On: dayAfter(1)}, standardOwner+dayOff(3))
 	wantOutline(t, effect, "province scheduled 0, a scheduled 1, b scheduled 0")
 
 	effect = p.adopt(admin.Adoption{Version: 2, On: dayAfter(1)})
@@ -212,7 +212,7 @@ func TestAWardThatIsDownIsOnlyNamed(t *testing.T) {
 	p, db := newStandard(t)
 	p.file("a")
 	db.Inject(storetest.Fault{District: "b"})
-	effect := p.loadAll(admin.LoadOptions{}, standardKeeper+dayOff(3))
+	effect := p.loadAll(admin.LoadOptions{}, standardOwner+dayOff(3))
 	wantOutline(t, effect, "province changed 0, a changed 1")
 	wantText(t, fmt.Sprint(effect.Notes), "no answer from b")
 }
@@ -228,7 +228,7 @@ func TestAProvinceSeesNoConfidentialCaseOfItsWards(t *testing.T) {
 
 	p.Client = p.AsOfficer("province", "van").InDistrict("province")
 	for _, opts := range []admin.LoadOptions{{DryRun: true}, {}} {
-		wantOutline(t, p.loadAll(opts, standardKeeper+dayOff(3)), "province changed 0, a changed 1, b changed 0")
+		wantOutline(t, p.loadAll(opts, standardOwner+dayOff(3)), "province changed 0, a changed 1, b changed 0")
 	}
 }
 
@@ -260,7 +260,7 @@ func TestARestoredProvinceIsRehearsed(t *testing.T) {
 	p.file("a")
 	restored := nodeOn(t, p.MustBackUp(backup.Options{}).Store)
 	for _, opts := range []admin.LoadOptions{{DryRun: true}, {}} {
-		effect := restored.loadAll(opts, standardKeeper+dayOff(3), followingWard("new"))
+		effect := restored.loadAll(opts, standardOwner+dayOff(3), followingWard("new"))
 		wantOutline(t, effect, "province changed 0, new changed 0, a changed 1, b changed 0")
 	}
 }
@@ -269,7 +269,7 @@ func TestARehearsalReportsItsProgress(t *testing.T) {
 	p, _ := newStandard(t)
 	var steps []string
 	report := func(done, total int) { steps = append(steps, fmt.Sprint(done, "/", total)) }
-	p.loadAll(admin.LoadOptions{DryRun: true, Progress: report}, standardKeeper+dayOff(3))
+	p.loadAll(admin.LoadOptions{DryRun: true, Progress: report}, standardOwner+dayOff(3))
 
 	// Three districts are rehearsed and described, and then the call ends.
 	if got := strings.Join(steps, " "); got != "1/7 2/7 3/7 4/7 5/7 6/7 7/7" {

@@ -84,7 +84,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 		t.Fatalf("before the erasure, the search finds %v", got)
 	}
 
-	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
+	Must(t, admin.For(c.Client).EraseOfficer(ctx, "binh"))
 	if got := kindsHolding(c, append(aboutBinh, "Bình")...); len(got) > 0 {
 		t.Errorf("personal values are left in %v", got)
 	}
@@ -107,7 +107,7 @@ func TestForgetOfficerReachesAScheduledMerger(t *testing.T) {
 	ctx, c := t.Context(), VirtualCity(t)
 	c.Load(Replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
 	c.Load(wardWithLogin) // Cam leaves
-	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
+	Must(t, admin.For(c.Client).EraseOfficer(ctx, "cam"))
 	c.Load(`
 language: 1
 district: village
@@ -122,8 +122,8 @@ roles: {auditor: [office]}
 		"chi: {", "cam: {name: Vũ Cam, roles: [boss]}, chi: {",
 	).Replace(wardWithLogin)
 	schedule(c, town)
-	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "binh"))
-	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, errs.ErrNotFound) {
+	Must(t, admin.For(c.Client).EraseOfficer(ctx, "binh"))
+	if err := admin.For(c.Client).EraseOfficer(ctx, "cam"); !errors.Is(err, errs.ErrNotFound) {
 		t.Error("the ward has erased the name of another district's officer:", err)
 	}
 	if got := kindsHolding(c, aboutBinh...); len(got) > 0 {
@@ -138,8 +138,8 @@ func TestForgetOfficerWhoIsOnlyInAScheduledFile(t *testing.T) {
 	ctx, c := t.Context(), VirtualCity(t)
 	Must(t, c.Advance(ctx, Monday))
 	schedule(c, Replaced(Ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))
-	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "cam"))
-	if err := admin.For(c.Client).ForgetOfficer(ctx, "cam"); !errors.Is(err, errs.ErrNotFound) {
+	Must(t, admin.For(c.Client).EraseOfficer(ctx, "cam"))
+	if err := admin.For(c.Client).EraseOfficer(ctx, "cam"); !errors.Is(err, errs.ErrNotFound) {
 		t.Error("the second time:", err)
 	}
 	history, err := admin.For(c.Client).DistrictHistory(ctx)

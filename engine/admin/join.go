@@ -7,11 +7,11 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -76,7 +76,7 @@ func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
 		strings.Join(dropped, ", "))
 	doc.Warnings = append(doc.Warnings, warning.In(lang))
 	doc.Cautions = append(doc.Cautions, warning)
-	doc.Faults = append(doc.Faults, source.Fault{Fault: procedure.Fault{Warning: true}, Message: warning})
+	doc.Diagnostics = append(doc.Diagnostics, source.Diagnostic{Diagnostic: procedure.Diagnostic{Warning: true}, Message: warning})
 }
 
 // checkJoining is the [effectCheck] of a district that joins its province.
@@ -88,7 +88,7 @@ func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjus
 			WithHint("give its file the key province, and give the file of that province the key wards")
 	}
 
-	movesDue := func(a scheduler.Adjustment) bool { return len(a.Dues) > 0 || len(a.Lifted) > 0 }
+	movesDue := func(a scheduler.Adjustment) bool { return len(a.Dues) > 0 || len(a.Retracted) > 0 }
 	if slices.ContainsFunc(adjusted, movesDue) {
 		return errs.New(errs.ErrInvalid, "%v cannot join, because the province's calendar would move a due date",
 			before.Title).
@@ -98,7 +98,7 @@ func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjus
 }
 
 // checkNoNewVacancy returns ErrInvalid if an organisation has vacancies that a district does not have yet.
-func (c *call) checkNoNewVacancy(ctx context.Context, district *register.State, after *organisation.View) error {
+func (c *call) checkNoNewVacancy(ctx context.Context, district *configlog.State, after *organisation.View) error {
 	known, err := c.vacanciesUnder(ctx, district.District, district.Timeline.Latest())
 	if err != nil {
 		return err

@@ -20,20 +20,20 @@ type Lint struct {
 
 // LintFile is the result for one file.
 type LintFile struct {
-	File      string     `json:"file"`                 // the name of the file
-	OK        bool       `json:"ok"`                   // whether it has no errors; warnings are allowed
-	Procedure string     `json:"procedure,omitempty"`  // the name of the procedure in it, if that could be read
-	Version   int        `json:"version,omitempty"`    // the version of that procedure, if that could be read
-	RulesHash string     `json:"rules_hash,omitempty"` // the SHA-256, in hexadecimal, of its rules; omitted if it has errors
-	Faults    []Fault    `json:"faults"`               // its errors and warnings, in the order of their positions
-	Error     *i18n.Text `json:"error,omitempty"`      // why the file cannot be read; omitted if it can
+	File        string       `json:"file"`                 // the name of the file
+	OK          bool         `json:"ok"`                   // whether it has no errors; warnings are allowed
+	Procedure   string       `json:"procedure,omitempty"`  // the name of the procedure in it, if that could be read
+	Version     int          `json:"version,omitempty"`    // the version of that procedure, if that could be read
+	RulesHash   string       `json:"rules_hash,omitempty"` // the SHA-256, in hexadecimal, of its rules; omitted if it has errors
+	Diagnostics []Diagnostic `json:"diagnostics"`          // its errors and warnings, in the order of their positions
+	Error       *i18n.Text   `json:"error,omitempty"`      // why the file cannot be read; omitted if it can
 
 	// Compiled is the procedure, or nil if the file has errors.
 	Compiled *view.Procedure `json:"-"`
 }
 
-// Fault is an error or warning, with its position in the file.
-type Fault struct {
+// Diagnostic is an error or warning, with its position in the file.
+type Diagnostic struct {
 	File    string    `json:"file"`    // the name of the file
 	Line    int       `json:"line"`    // the line, from 1
 	Col     int       `json:"col"`     // the column in characters, from 1
@@ -46,41 +46,41 @@ type Fault struct {
 }
 
 // In formats the error or warning in one language, as "file:line:col path: code problem; remedy".
-func (f Fault) In(lang i18n.Lang) string {
-	fault := source.Fault{
-		File:    f.File,
-		Line:    f.Line,
-		Col:     f.Col,
-		Fault:   procedure.Fault{Code: f.Code, Path: f.Path},
-		Message: f.Text,
+func (f Diagnostic) In(lang i18n.Lang) string {
+	diag := source.Diagnostic{
+		File:       f.File,
+		Line:       f.Line,
+		Col:        f.Col,
+		Diagnostic: procedure.Diagnostic{Code: f.Code, Path: f.Path},
+		Message:    f.Text,
 	}
-	return fault.In(lang)
+	return diag.In(lang)
 }
 
 // NewLint returns the response for the errors for which files were refused, whatever their kind.
 func NewLint(refused *source.Error) (l Lint) {
-	byFile := map[string]source.Faults{}
-	for _, f := range refused.Faults {
+	byFile := map[string]source.Diagnostics{}
+	for _, f := range refused.Diagnostics {
 		byFile[f.File] = append(byFile[f.File], f)
 	}
 
 	for _, file := range slices.Sorted(maps.Keys(byFile)) {
-		faults := byFile[file]
-		l.add(LintFile{File: file, OK: faults.ErrorCount() == 0}, faults)
+		diags := byFile[file]
+		l.add(LintFile{File: file, OK: diags.ErrorCount() == 0}, diags)
 	}
 	return l
 }
 
 // Add adds a file that was read. m is nil if the file has errors. A second file with the same
 // procedure and version is an error.
-func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, faults source.Faults) {
+func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, diags source.Diagnostics) {
 	first := slices.IndexFunc(l.Files, func(other LintFile) bool {
 		return other.File != file && d.Name != "" && other.Procedure == d.Name && other.Version == d.Version
 	})
 	if first >= 0 {
 		duplicate := source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{l.Files[first].File, file}}
-		faults = append(faults, source.Fault{
-			File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: duplicate.Text(),
+		diags = append(diags, source.Diagnostic{
+			File: file, Line: 1, Col: 1, Diagnostic: procedure.Diagnostic{Code: "C40", Path: "version"}, Message: duplicate.Text(),
 		})
 		m = nil
 	}
@@ -90,24 +90,24 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 		result.RulesHash = m.RulesHash
 		result.Compiled = new(view.NewProcedure(m, d))
 	}
-	l.add(result, faults)
+	l.add(result, diags)
 }
 
-func (l *Lint) add(f LintFile, faults source.Faults) {
-	f.Faults = []Fault{}
-	for _, x := range faults {
-		f.Faults = append(f.Faults, Fault{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text(), x.Cause})
+func (l *Lint) add(f LintFile, diags source.Diagnostics) {
+	f.Diagnostics = []Diagnostic{}
+	for _, x := range diags {
+		f.Diagnostics = append(f.Diagnostics, Diagnostic{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text(), x.Cause})
 	}
 
 	l.Files = append(l.Files, f)
-	l.Errors += faults.ErrorCount()
-	l.Warnings += len(faults) - faults.ErrorCount()
+	l.Errors += diags.ErrorCount()
+	l.Warnings += len(diags) - diags.ErrorCount()
 	l.OK = l.Errors == 0
 }
 
 // AddUnreadable adds a file that cannot be read.
 func (l *Lint) AddUnreadable(file string, why i18n.Text) {
-	l.Files = append(l.Files, LintFile{File: file, Faults: []Fault{}, Error: &why})
+	l.Files = append(l.Files, LintFile{File: file, Diagnostics: []Diagnostic{}, Error: &why})
 	l.Errors++
 	l.OK = false
 }

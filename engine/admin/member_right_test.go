@@ -48,7 +48,7 @@ legal: {basis: [Rules]}
 roles: {clerk: Clerk}
 open: {title: Apply, by: clerk, to: check}
 states:
-  check: {owner: clerk, duty: Check, within: 10 working days, moves: {grant: {title: Grant, to: granted}}}
+  check: {owner: clerk, duty: Check, within: 10 working days, transitions: {grant: {title: Grant, to: granted}}}
   granted: {title: Granted, outcome: done}
 `
 	stormDay = "closures: [{date: \"2026-03-04\", title: Storm}]\n"

@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-const standardKeeper = `language: 1
+const standardOwner = `language: 1
 district: province
 calendar: weekdays
 units: {office: {title: Office, level: province, officers: {van: [administrator]}}}
@@ -50,7 +50,7 @@ func newStandard(t *testing.T) (testProvince, *storetest.Faulty) {
 	p := nodeOn(t, db)
 	p.skipTo(0)
 	p.publish(letterFile(1, "boss"), letterFile(2, "boss"), letterFile(3, "boss"))
-	p.Load(standardKeeper)
+	p.Load(standardOwner)
 	p.Load(followingWard("a"))
 	p.adopt(admin.Adoption{Version: 1})
 	p.Load(followingWard("b"))
@@ -76,7 +76,7 @@ func (p testProvince) expectLetter(ward string, version, dueDay int) {
 	Must(p.T, err)
 
 	row := p.Row(ward, opened.Case)
-	if due := row.Visit.Due.Format(time.DateOnly); row.Version != version || due != dayAfter(dueDay).String() {
+	if due := row.StepTimer.Due.Format(time.DateOnly); row.Version != version || due != dayAfter(dueDay).String() {
 		p.T.Errorf("%s: version %d, due on %s; want version %d, due on %s", ward, row.Version, due, version, dayAfter(dueDay))
 	}
 }
@@ -84,7 +84,7 @@ func (p testProvince) expectLetter(ward string, version, dueDay int) {
 func (p testProvince) positionOf(district string) int64 {
 	found, err := p.Store.Districts(p.T.Context(), district)
 	Must(p.T, err)
-	return found[0].Register
+	return found[0].ConfigLog
 }
 
 func TestANewWardRunsTheStandardAndIsAuditedAlone(t *testing.T) {
@@ -93,7 +93,7 @@ func TestANewWardRunsTheStandardAndIsAuditedAlone(t *testing.T) {
 
 	exported, err := admin.For(p.InDistrict("b")).DistrictFile(t.Context())
 	Must(t, err)
-	for _, file := range []string{exported.File, followingWard("b"), standardKeeper} {
+	for _, file := range []string{exported.File, followingWard("b"), standardOwner} {
 		if loaded := p.Load(file); loaded.Records != 0 || len(loaded.Warnings) != 0 {
 			t.Errorf("loading again gives %+v for:\n%s", loaded, file)
 		}
@@ -174,8 +174,8 @@ func TestTheStandardMustBindARoleButNobodyNeedHaveIt(t *testing.T) {
 	Must(t, ErrOf(admin.For(p.Client).Adopt(t.Context(), adoption)))
 	p.expect("a4 b4")
 
-	withoutWards, _, _ := strings.Cut(standardKeeper, "wards:")
-	for file, why := range map[string]string{standardKeeper: "needs the role «chair»", withoutWards: "must keep «wards»"} {
+	withoutWards, _, _ := strings.Cut(standardOwner, "wards:")
+	for file, why := range map[string]string{standardOwner: "needs the role «chair»", withoutWards: "must keep «wards»"} {
 		wantText(t, fmt.Sprint(ErrOf(p.TryLoad(file, admin.LoadOptions{}))), why)
 	}
 }
@@ -183,11 +183,11 @@ func TestTheStandardMustBindARoleButNobodyNeedHaveIt(t *testing.T) {
 func TestOfficersAndCasesFollowAStandardUnitToItsSuccessor(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
-	p.Load(edited(standardKeeper, "desk: {title: Desk,", "centre: {title: Centre, succeeds: [desk],", ": desk", ": centre"))
+	p.Load(edited(standardOwner, "desk: {title: Desk,", "centre: {title: Centre, succeeds: [desk],", ": desk", ": centre"))
 
 	row := p.Rows("a")[0]
-	if row.Holder.Unit != "centre" {
-		t.Errorf("the holder is %+v, want the centre", row.Holder)
+	if row.Assignee.Unit != "centre" {
+		t.Errorf("the holder is %+v, want the centre", row.Assignee)
 	}
 	Must(t, ErrOf(p.AsOfficer("a", "an").Do(t.Context(), row.ID, engine.Command{Event: "pass"})))
 	p.CheckAudit()
@@ -213,7 +213,7 @@ func TestALateCopyHasTheProvincesDatesAndAuthors(t *testing.T) {
 	p.file("b")
 	van := admin.For(p.AsOfficer("province", "van"))
 	db.Inject(storetest.Fault{District: "b"})
-	p.Load(standardKeeper + threeDayWeek)
+	p.Load(standardOwner + threeDayWeek)
 	for day := 1; day <= 2; day++ {
 		p.sleepUntil(day)
 		Must(t, ErrOf(van.Adopt(t.Context(), admin.Adoption{Procedure: "letter", Version: day + 1})))
@@ -245,7 +245,7 @@ func TestALateCopyHasTheProvincesDatesAndAuthors(t *testing.T) {
 func TestATransferToAWardThatIsBehindGetsTheProvincesHours(t *testing.T) {
 	p, db := newStandard(t)
 	db.Inject(storetest.Fault{District: "b"})
-	p.Load(standardKeeper + threeDayWeek)
+	p.Load(standardOwner + threeDayWeek)
 	p.sleepUntil(1)
 	db.Inject(storetest.Fault{})
 
@@ -258,7 +258,7 @@ func TestATransferToAWardThatIsBehindGetsTheProvincesHours(t *testing.T) {
 
 	// Nine working days are three weeks of three days.
 	successor := p.Row("b", p.Row("a", opened.Case).TransferredTo.Case)
-	if due := successor.Visit.Due.Format(time.DateOnly); due != dayAfter(22).String() {
+	if due := successor.StepTimer.Due.Format(time.DateOnly); due != dayAfter(22).String() {
 		t.Errorf("the successor is due on %s, want %s", due, dayAfter(22))
 	}
 	p.CheckAudit()
@@ -279,7 +279,7 @@ states:
     waits_for: child
     within: 20 working days
     opens: {letter: {procedure: letter, at: writer}}
-    moves: {answered: {title: Answered, after: all children, to: done}}
+    transitions: {answered: {title: Answered, after: all children, to: done}}
   done: {title: Done, outcome: done}
 `
 
@@ -305,7 +305,7 @@ func TestAChildInAWardThatWasDownGetsTheVersionOfTheStandard(t *testing.T) {
 
 	// The request arrives before any background work has reconciled the ward.
 	request := &scheduler.Message{From: record.CaseKey("asker", opened.Case), Entry: core.Unwrap(opened)}
-	Must(t, ErrOf(core.Unwrap(p.Engine).Node.Scheduler.Courier().Deliver(t.Context(), request)))
+	Must(t, ErrOf(core.Unwrap(p.Engine).Node.Scheduler.Relay().Deliver(t.Context(), request)))
 
 	if child := p.Row("b", core.Unwrap(opened).ChildRequests[0].ID); child.Version != 5 {
 		t.Errorf("the child has version %d, want 5", child.Version)
@@ -320,7 +320,7 @@ func TestAWardKeepsItsOwnPastHoursWhenTheProvincesChange(t *testing.T) {
 	p.skipTo(7)
 	p.Load(followingWard("a"))
 	p.skipTo(14)
-	p.Load(standardKeeper + threeDayWeek)
+	p.Load(standardOwner + threeDayWeek)
 
 	cal, err := p.InDistrict("a").Calendar(t.Context(), "")
 	Must(t, err)
@@ -337,7 +337,7 @@ func TestMembersGetAnAdoptedCalendarUnderTheirOwnDaysOff(t *testing.T) {
 	p.adopt(admin.Adoption{Calendar: stormCalendar(t), On: dayAfter(1)})
 	p.expectLetter("b", 1, 11)
 	p.skipTo(1)
-	p.Load(standardKeeper)
+	p.Load(standardOwner)
 	p.expectLetter("a", 1, 16)
 	p.expectLetter("b", 1, 15)
 	p.CheckAudit()
@@ -393,7 +393,7 @@ func TestOnlyAnOpeningReadsTheStandard(t *testing.T) {
 	p, db := newStandard(t)
 	p.Load(commune("lone"))
 	other := nodeOn(t, db)
-	calls := func(node testProvince, ward string) (opening, move []string) {
+	calls := func(node testProvince, ward string) (opening, transition []string) {
 		clerk := node.AsOfficer(ward, "an")
 		for range 2 { // the first round fills the caches
 			db.Inject(storetest.Fault{})
@@ -403,16 +403,16 @@ func TestOnlyAnOpeningReadsTheStandard(t *testing.T) {
 
 			db.Inject(storetest.Fault{})
 			Must(t, ErrOf(clerk.Do(t.Context(), opened.Case, engine.Command{Event: "pass"})))
-			move = db.Calls()
+			transition = db.Calls()
 		}
-		return opening, move
+		return opening, transition
 	}
 
 	for _, node := range []testProvince{p, other} {
-		loneOpening, loneMove := calls(node, "lone")
-		opening, move := calls(node, "a")
-		if len(opening) != len(loneOpening)+1 || !slices.Equal(move, loneMove) {
-			t.Errorf("a member calls %v and %v, and an independent ward %v and %v", opening, move, loneOpening, loneMove)
+		loneOpening, loneTransition := calls(node, "lone")
+		opening, transition := calls(node, "a")
+		if len(opening) != len(loneOpening)+1 || !slices.Equal(transition, loneTransition) {
+			t.Errorf("a member calls %v and %v, and an independent ward %v and %v", opening, transition, loneOpening, loneTransition)
 		}
 	}
 }

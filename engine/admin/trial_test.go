@@ -58,7 +58,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 			t.Fatal(err)
 		}
 		now, err := trial.Operator().InLanguage(i18n.EN).Case(t.Context(), a.Case)
-		if err != nil || now.Holder.UnitTitle != "Responsible officer" || !now.AnyOverdue {
+		if err != nil || now.Assignee.UnitTitle != "Responsible officer" || !now.AnyOverdue {
 			t.Errorf("Case in the trial = %+v, %v; want it overdue with the responsible officer", now, err)
 		}
 		return a.Case + a.Number

@@ -12,8 +12,8 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -269,14 +269,14 @@ func (x *adopter) findVacancies(ctx context.Context) ([]VacantRole, error) {
 }
 
 // organisationAfter returns the units and bindings that a follower will have once it has copied the changes.
-func (std *standard) organisationAfter(district *register.State) (*organisation.View, error) {
-	keeper := std.after.Timeline.Latest()
+func (std *standard) organisationAfter(district *configlog.State) (*organisation.View, error) {
+	standardOwner := std.after.Timeline.Latest()
 	if district.District == std.after.District {
-		return keeper, nil
+		return standardOwner, nil
 	}
 
 	org := district.Timeline.Latest()
-	next := organisation.NewMembership(std.after.District, keeper, org.IsDepartment())
+	next := organisation.NewMembership(std.after.District, standardOwner, org.IsDepartment())
 	if reflect.DeepEqual(next, org.Membership()) {
 		return org, nil
 	}

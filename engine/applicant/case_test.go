@@ -27,7 +27,7 @@ func TestStatusFollowsTheCase(t *testing.T) {
 
 		v.accept()
 		seen = v.seen()
-		v.want("accepted", []any{seen.Status, day(seen.Promised), day(seen.FirstPromised), seen.Late},
+		v.want("accepted", []any{seen.Status, day(seen.Promised), day(seen.OriginalDue), seen.Late},
 			"[in_progress 16 Mar 16 Mar false]")
 
 		v.wait(10 * 24 * time.Hour)
@@ -54,7 +54,7 @@ func TestApologyReachesTheApplicant(t *testing.T) {
 		v.want("the papers", v.papers(), "apology, receipt")
 		v.want("the reasons", []string{seen.Reason, seen.Papers[0].Reason, v.read(seen.Papers[0])},
 			"[The square is flooded The square is flooded The square is flooded]")
-		v.want("the dates", day(seen.FirstPromised)+", "+day(seen.Promised), "16 Mar, 25 Mar")
+		v.want("the dates", day(seen.OriginalDue)+", "+day(seen.Promised), "16 Mar, 25 Mar")
 		isSorry := strings.Contains(seen.Message, "apolog") || strings.Contains(seen.Message, "sorry")
 		v.want("the headline apologises", isSorry, true)
 
@@ -109,7 +109,7 @@ func TestResponsesHaveExactlyTheirFields(t *testing.T) {
 		return strings.Join(slices.Sorted(maps.Keys(members)), " ")
 	}
 	seen := v.seen()
-	w.want("a case", keys(seen), "actions asks code desk district fee first_promised incomplete key late message number "+
+	w.want("a case", keys(seen), "actions asks code desk district fee incomplete key late message number original_due "+
 		"outcome papers procedure promised reason received result_by status title")
 	w.want("an ask", keys(seen.Asks[0]), "actions amount documents due reason title")
 	w.want("an action", keys(seen.Actions[0]), "event form id title")
@@ -221,5 +221,5 @@ func TestFirstPromiseOutlastsALaterReceipt(t *testing.T) {
 
 	w.wait(48 * time.Hour) // the count begins on Tuesday and goes on from Wednesday, so one day is paused
 	seen := v.do(v.action("supplied"), input{"plan": w.scan(v.client)})
-	w.want("the dates", day(seen.FirstPromised)+", "+day(seen.Promised), "16 Mar, 17 Mar")
+	w.want("the dates", day(seen.OriginalDue)+", "+day(seen.Promised), "16 Mar, 17 Mar")
 }

@@ -55,7 +55,7 @@ func refusalForApplicant(call *core.Call, district, number string, err error) er
 
 	shown := &casefile.Refusal{Code: original.Code, Event: original.Event}
 	switch original.Code {
-	case casefile.CodeStale, casefile.CodeClosed, casefile.CodeNoSuchMove:
+	case casefile.CodeStale, casefile.CodeClosed, casefile.CodeNoSuchTransition:
 		// The action was offered when the applicant read the case, which has since changed, ended or left that state.
 		return errChanged()
 	case casefile.CodeNeeds, casefile.CodePastDate, casefile.CodeGuard, casefile.CodeContinued:

@@ -67,8 +67,8 @@ func TestOfficeVouchesForTheWaitAfterARepeatedRequest(t *testing.T) {
 	}
 
 	var vouchers []any
-	for _, deduction := range v.detail().FirstPromise.Deductions {
-		vouchers = append(vouchers, deduction.VouchedBy)
+	for _, postponement := range v.detail().OriginalDue.Postponements {
+		vouchers = append(vouchers, postponement.AttestedBy)
 	}
 	v.want("who vouches for the two waits", vouchers, "[applicant office]")
 }
@@ -85,7 +85,7 @@ func TestRequestThatIsTakenBackDisappearsForTheApplicant(t *testing.T) {
 		v.want("the papers", v.papers(), "receipt")
 		v.wantError("the old link", errOf(v.client.Slip(v.Context(), v.number, slip)), errs.ErrNotFound)
 		detail := v.detail()
-		for _, entry := range detail.ForApplicant(nil).Journal {
+		for _, entry := range detail.ForApplicant(nil).History {
 			v.want("what the applicant's journal says is lacking", entry.Lacks, "[]")
 		}
 

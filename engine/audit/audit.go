@@ -7,7 +7,7 @@ import (
 	"reflect"
 
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
@@ -109,10 +109,10 @@ func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions)
 type Options struct {
 	// Attachments are compared with the files that were submitted. A missing one fails the audit.
 	Attachments store.Attachments
-	// Seals are those that a witness took from the store. Each log and register must begin with what each seal covers.
+	// Checkpoints are those that a witness took from the store. Each log and register must begin with what each seal covers.
 	// No later command or record may be dated more than five minutes before the seal was received. If a restore has
 	// lost sealed history, the audit fails until [auditview.Audit.Accept] is called for that restore.
-	Seals seal.Archive
+	Checkpoints checkpoint.Archive
 	// Calendars returns the auditor's own copy of a base calendar, like the field Calendars of [engine.Config]. It is
 	// asked for the one that a district first named and, failing that, for "vietnam" if the district is in that zone.
 	// The audit lists each calendar of the district without which a case would be late under that copy. If there is no
@@ -136,9 +136,9 @@ type Options struct {
 // error reports a failure of the store, never a discrepancy.
 func Replay(ctx context.Context, db store.Store, options Options) (auditview.Audit, error) {
 	// A nil archive must stay nil, because that is what makes the audit skip the seals.
-	seals := options.Seals
-	if seals != nil {
-		seals = callersArchive{seals}
+	checkpoints := options.Checkpoints
+	if checkpoints != nil {
+		checkpoints = callersArchive{checkpoints}
 	}
 
 	before, err := readProgress(ctx, db)
@@ -159,7 +159,7 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 	if !isDamaged {
 		source.before = &before
 	}
-	result, err := replay.Audit(source, seals)
+	result, err := replay.Audit(source, checkpoints)
 	if err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
@@ -180,7 +180,7 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 	}
 
 	source.live = after.logs
-	if result, err = replay.Audit(source, seals); err != nil {
+	if result, err = replay.Audit(source, checkpoints); err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
 	// The verdict was worded before InUse was set, and would claim more than this audit has checked.
@@ -207,12 +207,12 @@ func readProgress(ctx context.Context, s store.Store) (p storeProgress, err erro
 }
 
 // callersArchive turns the errors of the caller's archive into ErrInvalid, so that they are not blamed on the store.
-type callersArchive struct{ archive seal.Archive }
+type callersArchive struct{ archive checkpoint.Archive }
 
 func (a callersArchive) Districts() ([]string, error) { return orInvalid(a.archive.Districts()) }
 
-func (a callersArchive) Seals(district string) ([]seal.Kept, error) {
-	return orInvalid(a.archive.Seals(district))
+func (a callersArchive) Checkpoints(district string) ([]checkpoint.Kept, error) {
+	return orInvalid(a.archive.Checkpoints(district))
 }
 
 // orInvalid passes a result on, and turns its error into an ErrInvalid.

@@ -5,9 +5,9 @@ import (
 	"iter"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/query"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // Client audits journals and proves cases for one caller.
@@ -34,6 +34,6 @@ func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *ca
 // in for another district cannot read them, because an entry may name another case.
 //
 // It needs the right [auth.OpCaseShow].
-func (c Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[casefile.Entry, error] {
+func (c Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[journal.Entry, error] {
 	return query.Journal(ctx, core.Unwrap(c.client), ref, after)
 }

@@ -174,7 +174,7 @@ func readEpochs(ctx context.Context, svc *districts.Service, district string) (m
 
 	epochs := map[string]string{}
 	for _, log := range logs {
-		state, err := svc.Node.Registers.Recent(ctx, log)
+		state, err := svc.Node.ConfigLogs.Recent(ctx, log)
 		if err != nil {
 			return nil, err
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -27,9 +28,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/summary"
 	"github.com/motcua/motcua/engine/internal/node/txn"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/internal/replay"
 	"github.com/motcua/motcua/engine/internal/storecopy"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -55,8 +56,8 @@ type storeSource struct {
 	machines *catalogue.Machines
 	// hidesConfidential is set if the caller is no auditor.
 	hidesConfidential bool
-	// otherRegisters has, by district, the function that reads its register for OtherRegister.
-	otherRegisters sync.Map
+	// otherConfigLogs has, by district, the function that reads its register for OtherConfigLog.
+	otherConfigLogs sync.Map
 }
 
 // newSource returns a source for the given logs, up to where they end now.
@@ -121,26 +122,26 @@ func (s *storeSource) end(district string) store.District {
 	if i := slices.IndexFunc(s.live, func(d store.District) bool { return d.Name == district }); i >= 0 {
 		return s.live[i]
 	}
-	return store.District{Log: math.MaxInt64, Register: math.MaxInt64}
+	return store.District{Log: math.MaxInt64, ConfigLog: math.MaxInt64}
 }
 
-func (s *storeSource) Register(district string) iter.Seq2[store.RegisterRecord, error] {
-	end := s.end(district).Register
-	return takeUntil(s.store.Register(s.ctx, district, 0), func(r store.RegisterRecord) bool { return r.Position > end })
+func (s *storeSource) ConfigLog(district string) iter.Seq2[store.ConfigLogRecord, error] {
+	end := s.end(district).ConfigLog
+	return takeUntil(s.store.ConfigLog(s.ctx, district, 0), func(r store.ConfigLogRecord) bool { return r.Position > end })
 }
 
-// OtherRegister reads each register once, because many cases may name the same district.
-func (s *storeSource) OtherRegister(district string) *register.State {
-	read := sync.OnceValue(func() *register.State {
-		state, err := s.node.Registers.Refresh(s.ctx, district)
+// OtherConfigLog reads each register once, because many cases may name the same district.
+func (s *storeSource) OtherConfigLog(district string) *configlog.State {
+	read := sync.OnceValue(func() *configlog.State {
+		state, err := s.node.ConfigLogs.Refresh(s.ctx, district)
 		if err != nil {
 			return nil
 		}
 		return state
 	})
 
-	first, _ := s.otherRegisters.LoadOrStore(district, read)
-	return first.(func() *register.State)()
+	first, _ := s.otherConfigLogs.LoadOrStore(district, read)
+	return first.(func() *configlog.State)()
 }
 
 func (s *storeSource) Log(district string, after int64) iter.Seq2[store.Record, error] {
@@ -202,7 +203,7 @@ func (s *storeSource) Summarised(district string) (c replay.Summarised, err erro
 	heads, err := s.store.Districts(s.ctx, district)
 	if len(heads) > 0 {
 		head := &heads[0]
-		c = replay.Summarised{Log: head.Summarised, Register: summary.RenewedUpTo(head), Corrected: head.Corrected}
+		c = replay.Summarised{Log: head.Summarised, ConfigLog: summary.RenewedUpTo(head), Corrected: head.Corrected}
 	}
 	return c, err
 }
@@ -216,7 +217,7 @@ func (s *storeSource) CountSummaries(district string) (n int64, err error) {
 	return n, err
 }
 
-func (s *storeSource) ReplacementOf(state *register.State, c *casefile.Case) (finding.Replacement, error) {
+func (s *storeSource) ReplacementOf(state *configlog.State, c *casefile.Case) (finding.Replacement, error) {
 	return s.node.Cases.ReplacementOf(s.ctx, state, c)
 }
 
@@ -228,8 +229,8 @@ func (s *storeSource) Plans(district string) ([]store.Item, error) {
 	return kv.Plan.Items(s.ctx, s.store, district)
 }
 
-func (s *storeSource) HasRegisterGrown(district string) (bool, error) {
-	for _, err := range s.store.Register(s.ctx, district, s.end(district).Register) {
+func (s *storeSource) HasConfigLogGrown(district string) (bool, error) {
+	for _, err := range s.store.ConfigLog(s.ctx, district, s.end(district).ConfigLog) {
 		return true, err
 	}
 	return false, nil
@@ -264,8 +265,8 @@ func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 	return cal
 }
 
-func (s *storeSource) ShippedFramework(name string) *finding.Framework {
-	f, _ := shipped.Framework(name) // the audit asks only for embedded ones, which cannot fail
+func (s *storeSource) ShippedIndicatorSet(name string) *finding.IndicatorSet {
+	f, _ := shipped.IndicatorSet(name) // the audit asks only for embedded ones, which cannot fail
 	return f
 }
 
@@ -296,7 +297,7 @@ func (s *storeSource) Compile(all []store.Definition, i int) (*procedure.Machine
 
 func (s *storeSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
 
-func (s *storeSource) AttachmentDigest(commitment casefile.Commitment) (digest []byte, err error) {
+func (s *storeSource) AttachmentDigest(commitment journal.Commitment) (digest []byte, err error) {
 	if s.attachments == nil {
 		return nil, nil
 	}

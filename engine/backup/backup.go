@@ -204,8 +204,8 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 	}
 
 	// A restored database has the secret of its original, so only the epochs tell their backups apart.
-	var lastEpoch store.RegisterRecord
-	for rec, err := range backup.Register(ctx, district, 0) {
+	var lastEpoch store.ConfigLogRecord
+	for rec, err := range backup.ConfigLog(ctx, district, 0) {
 		if err != nil {
 			return false, err
 		}
@@ -218,7 +218,7 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 	}
 
 	// The engine's register must have the same record at that position.
-	for rec, err := range host.Store.Register(ctx, district, lastEpoch.Position-1) {
+	for rec, err := range host.Store.ConfigLog(ctx, district, lastEpoch.Position-1) {
 		if err != nil {
 			return false, err
 		}
@@ -235,7 +235,7 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 	}
 
 	// Reading the register reports an unknown district.
-	if _, err := host.Districts.Register(ctx, district); err != nil {
+	if _, err := host.Districts.ConfigLog(ctx, district); err != nil {
 		return nil, err
 	}
 

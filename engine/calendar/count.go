@@ -59,6 +59,9 @@ func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, 
 	return c.AtCount(l, l.N, start, pauses)
 }
 
+// IsLater reports whether the due a is after the due b. Zero is no due, which is the latest.
+func IsLater(a, b time.Time) bool { return !b.IsZero() && (a.IsZero() || a.After(b)) }
+
 // toInstant converts the end of a count to the results of [Calendar.Due].
 func (c *Calendar) toInstant(end result) (at time.Time, provisional bool, err error) {
 	if end.never {

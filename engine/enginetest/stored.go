@@ -34,7 +34,7 @@ func CloneCase(original *store.Change) (store.Change, error) {
 			return clone, err
 		}
 		head = rec.Hash
-		clone.Register = entry.Register // without it, the store would report a conflict with the register's records
+		clone.ConfigLog = entry.ConfigLog // without it, the store would report a conflict with the register's records
 		clone.Entries = append(clone.Entries, rec)
 	}
 

@@ -5,18 +5,18 @@ type Noun string
 
 // The nouns. Their values are the English words that messages use.
 const (
-	NounDistrict  Noun = "district"
-	NounUnit      Noun = "unit"
-	NounOfficer   Noun = "officer"
-	NounProcedure Noun = "procedure"
-	NounState     Noun = "state"
-	NounCase      Noun = "case"
-	NounMove      Noun = "move"
-	NounFinding   Noun = "finding"
-	NounTimer     Noun = "time limit"
-	NounDocument  Noun = "document"
-	NounEntry     Noun = "entry"
-	NounCalendar  Noun = "calendar"
-	NounTime      Noun = "time" // the system clock, when it is not trusted
-	NounTask      Noun = "task"
+	NounDistrict   Noun = "district"
+	NounUnit       Noun = "unit"
+	NounOfficer    Noun = "officer"
+	NounProcedure  Noun = "procedure"
+	NounState      Noun = "state"
+	NounCase       Noun = "case"
+	NounTransition Noun = "transition"
+	NounFinding    Noun = "finding"
+	NounTimer      Noun = "time limit"
+	NounDocument   Noun = "document"
+	NounEntry      Noun = "entry"
+	NounCalendar   Noun = "calendar"
+	NounTime       Noun = "time" // the system clock, when it is not trusted
+	NounTask       Noun = "task"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/sla"
 )
 
@@ -25,7 +25,7 @@ func (s *search) actor(e *history.Entry) Party {
 
 	// An officer who acts for a colleague does so in that colleague's unit. A case has no holder before its opening or
 	// after its end, and the unit that gets it with the entry then stands in.
-	holdingUnit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
+	holdingUnit := cmp.Or(e.Before.Assignee.Unit, e.Assignee.Unit)
 	unit := cmp.Or(
 		s.UnitOfOfficer(onBehalfOf, at, holdingUnit),
 		s.UnitOfOfficer(officer, at, holdingUnit),
@@ -56,9 +56,9 @@ func (s *search) mergeEpisode(shared i18n.Text) {
 	whole := Finding{Condition: shared, Since: parts[0].Since}
 	for _, part := range parts {
 		whole.At = part.At
-		whole.From = calendar.Sooner(whole.From, part.From)
+		whole.From = calendar.Earliest(whole.From, part.From)
 		whole.To = calendar.Later(whole.To, part.To)
-		whole.Cites = append(whole.Cites, part.Cites...)
+		whole.Evidence = append(whole.Evidence, part.Evidence...)
 		if !slices.Contains(whole.Parties, part.Parties[0]) {
 			whole.Parties = append(whole.Parties, part.Parties[0])
 		}
@@ -70,15 +70,15 @@ func (s *search) mergeEpisode(shared i18n.Text) {
 		return
 	}
 
-	gravest.Cites = whole.Cites
+	gravest.Evidence = whole.Evidence
 	gravest.Since = whole.Since
 	s.add(whole.At, gravest)
 }
 
 // partyAtFault returns who made the mistake that an entry corrects.
 func partyAtFault(e *history.Entry) Party {
-	holder := e.AtFault()
-	return Party{Part: Held, Unit: holder.Unit, Officer: holder.Officer}
+	assignee := e.AtFault()
+	return Party{Part: Held, Unit: assignee.Unit, Officer: assignee.Officer}
 }
 
 // timersStoppedBy returns the deadlines that an entry stops or pauses, as they were before it.
@@ -94,7 +94,7 @@ func timersStoppedBy(e *history.Entry) (timers []*sla.Timer) {
 	return timers
 }
 
-// lastHolder returns the last holder who owed work on an earlier case.
-func lastHolder(earlier *casefile.Predecessor) []Party {
+// lastAssignee returns the last holder who owed work on an earlier case.
+func lastAssignee(earlier *journal.Predecessor) []Party {
 	return []Party{{Part: Held, Unit: earlier.Unit, Officer: earlier.Officer}}
 }

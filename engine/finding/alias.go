@@ -7,12 +7,12 @@ import (
 
 // Aliases that let other programs name the types of lower packages that this package uses.
 type (
-	// FrameworkData is a framework as written in its file.
-	FrameworkData = indicator.Data
+	// IndicatorSetData is a framework as written in its file.
+	IndicatorSetData = indicator.Data
 	// Indicator is one indicator of a framework.
 	Indicator = indicator.Indicator
-	// Fault is an error in FrameworkData, with its path.
-	Fault = indicator.Fault
+	// Diagnostic is an error in IndicatorSetData, with its path.
+	Diagnostic = indicator.Diagnostic
 	// History is a journal as the engine has prepared it for the detectors. Other programs give entries to [Of].
 	History = history.History
 )

@@ -8,10 +8,11 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -34,13 +35,13 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		if f.IsRoute() { // it asks for no answer
 			return
 		}
-		q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
+		q := journal.Question{Indicator: f.Indicator, Evidence: f.Evidence}
 		for _, p := range f.Parties {
-			q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
+			q.Parties = append(q.Parties, journal.Assignee{Unit: p.Unit, Officer: p.Officer})
 		}
 		before := len(w.entries)
-		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Parties[0].Unit + "-a", Questions: []casefile.Question{q},
-			Inputs: []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}})
+		w.decide(&decider.Command{ID: "a", Event: journal.EventAnswer, Actor: f.Parties[0].Unit + "-a", Questions: []journal.Question{q},
+			Inputs: []journal.Input{{Name: procedure.NeedReason, Commitment: journal.Commitment{1}}}})
 		if len(w.entries) != before+1 {
 			r.Fatalf("the head of %q cannot answer", f.Parties[0].Unit)
 		}
@@ -48,7 +49,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 			r.Fatalf("the answer changes what is found: %s", diff)
 		}
 		answer := &w.entries[before]
-		h, err := history.Of(w.register, w.machine, w.entries, w.now)
+		h, err := history.Of(w.configLog, w.machine, w.entries, w.now)
 		if err != nil {
 			r.Fatal(err)
 		}
@@ -61,9 +62,9 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 			w.step()
 		}
 		for _, g := range w.found(w.entries, w.now) {
-			if g.Indicator == f.Indicator && slices.Equal(g.Cites, f.Cites) {
+			if g.Indicator == f.Indicator && slices.Equal(g.Evidence, f.Evidence) {
 				now := w.found(w.entries, w.now)
-				if at := finding.IndexByID(now, id); at < 0 || !slices.Equal(now[at].Cites, f.Cites) {
+				if at := finding.IndexByID(now, id); at < 0 || !slices.Equal(now[at].Evidence, f.Evidence) {
 					r.Fatalf("%s leads to %d of %+v", id, at, now)
 				}
 				later++
@@ -77,8 +78,8 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 
 func TestAnAnswerToPassesGoesByParty(t *testing.T) {
 	an, binh := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
-	given := []*casefile.Entry{{Seq: 6, Questions: []casefile.Question{{
-		Indicator: "passed-on", Cites: []int64{2, 3}, Parties: []casefile.Holder{{Unit: "land", Officer: "an"}},
+	given := []*journal.Entry{{Seq: 6, Questions: []journal.Question{{
+		Indicator: "passed-on", Evidence: []int64{2, 3}, Parties: []journal.Assignee{{Unit: "land", Officer: "an"}},
 	}}}}
 
 	for _, c := range []struct {
@@ -94,7 +95,7 @@ func TestAnAnswerToPassesGoesByParty(t *testing.T) {
 		found := []finding.Finding{{Indicator: c.indicator, Family: finding.BuckPassing, Passes: c.passes}}
 		for _, pass := range c.passes {
 			found[0].Parties = append(found[0].Parties, pass.By)
-			found[0].Cites = append(found[0].Cites, pass.Last-1, pass.Last)
+			found[0].Evidence = append(found[0].Evidence, pass.Last-1, pass.Last)
 		}
 		belongs, isAnswered := len(finding.AnswersTo(found, 0, given)) > 0, finding.IsAnswered(found, 0, given)
 		if belongs != c.belongs || isAnswered != c.isAnswered {
@@ -115,13 +116,13 @@ func TestAnswerStoredByRelease06CoversEveryListedPasser(t *testing.T) {
 		23/03/2026 14:00 c forward unit=b reason`)
 	w.wantAll("passed-on 1: a", "ping-pong 2: b", "ping-pong 2: c")
 
-	question := casefile.Question{Indicator: "ping-pong", Cites: []int64{2, 3, 4, 5, 6, 7, 8}}
+	question := journal.Question{Indicator: "ping-pong", Evidence: []int64{2, 3, 4, 5, 6, 7, 8}}
 	for _, f := range w.findings() {
 		passer := f.Parties[0]
-		question.Parties = append(question.Parties, casefile.Holder{Unit: passer.Unit, Officer: passer.Officer})
+		question.Parties = append(question.Parties, journal.Assignee{Unit: passer.Unit, Officer: passer.Officer})
 	}
-	answer := w.command("b " + casefile.EventAnswer + " reason")
-	answer.Questions = []casefile.Question{question}
+	answer := w.command("b " + journal.EventAnswer + " reason")
+	answer.Questions = []journal.Question{question}
 	if err := w.execute(answer, at("23/03/2026 15:00")); err != nil {
 		t.Fatal(err)
 	}

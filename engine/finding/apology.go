@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 )
@@ -40,7 +40,7 @@ func (d missingApology) find(s *search) {
 // findOmitted finds a timer that ran out without an apology although the procedure let the holder issue one. Nobody
 // could issue one for a case that was not entered yet when it was owed.
 func (missingApology) findOmitted(s *search, e *history.Entry) {
-	if !e.IsOverdue() || e.Deadline.Timer == sla.Step {
+	if !e.IsOverdue() || e.Deadline.Timer == sla.StepTimer {
 		return
 	}
 
@@ -66,14 +66,14 @@ func (missingApology) findRepeated(s *search, e *history.Entry, promise *sla.Cha
 		return
 	}
 
-	isCorrectedToNoLater := e.Kind == casefile.Corrected && !promise.Promised.After(timer.Promised)
+	isCorrectedToNoLater := e.Kind == journal.Corrected && !promise.Promised.After(timer.Promised)
 	if isCorrectedToNoLater || history.MendsTypo(e.DayCalendar, e.Entry, previous.Entry) {
 		return
 	}
 
 	s.report(e, Finding{
 		Condition: apologyRepeated,
-		Cites:     []int64{previous.Seq},
+		Evidence:  []int64{previous.Seq},
 		From:      previous.EffectiveAt(),
 		Timer:     promise.Timer,
 		Parties:   []Party{s.actor(e)},
@@ -104,7 +104,7 @@ func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change)
 func (s *search) correctedDue(e *history.Entry, timer string, due time.Time) (*calendar.Calendar, time.Time) {
 	cal := e.DayCalendar
 	for _, later := range s.Entries[e.Seq:] {
-		if later.Kind != casefile.Recomputed && !later.PostponesReceipt() {
+		if later.Kind != journal.Recomputed && !later.PostponesReceipt() {
 			continue
 		}
 		// OldDue tells whether the change is about this due date, and not about one that a restart or an extension has
@@ -122,10 +122,10 @@ func (s *search) correctedDue(e *history.Entry, timer string, due time.Time) (*c
 
 	// The entries of a survey end with its period, so the closures that were entered later are only in Recounts. A
 	// recount always postpones, so its direction needs no test.
-	for _, recount := range s.Recounts {
-		if recount.Entry.At.After(s.Until) && recount.Timer == timer && recount.OldDue.Equal(due) {
-			cal = s.Register.Calendar(recount.Entry.Calendar)
-			due = recount.Due
+	for _, recalculation := range s.Recalculations {
+		if recalculation.Entry.At.After(s.Until) && recalculation.Timer == timer && recalculation.OldDue.Equal(due) {
+			cal = s.ConfigLog.Calendar(recalculation.Entry.Calendar)
+			due = recalculation.Due
 		}
 	}
 	return cal, due
@@ -168,7 +168,7 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 	}
 
 	// The account has no span at a deadline before its start, or after the case was settled. Nobody owed work then.
-	a := s.account()
+	a := s.breakdown()
 	last := a.SpanBefore(deadline)
 	if last == nil {
 		return Party{}, false
@@ -184,28 +184,28 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 	}
 
 	// The holding unit answers only if its step offered an apology, and no ruling has excused that time.
-	isExcused := last.Party.Kind == account.ExcusedParty
-	return Party{Part: Held, Unit: last.Holder.Unit}, offersApology(last) && !isExcused
+	isExcused := last.Party.Kind == attribution.ExcusedParty
+	return Party{Part: Held, Unit: last.Assignee.Unit}, offersApology(last) && !isExcused
 }
 
 // longestAbleToApologise returns the party that had the most working time, on the day of a deadline, in steps that let
 // it apologise. Officers count together as their unit, and one is named only if they had more than half of its time.
-func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Party, hadTime bool) {
+func (s *search) longestAbleToApologise(deadline time.Time) (longest attribution.Party, hadTime bool) {
 	// A deadline at midnight belongs to the day that it ends.
 	midnight := s.Calendar.Midnight(s.Calendar.DateOf(deadline.Add(-calendar.Tick)))
 
-	var able account.Charges
-	for _, span := range s.account().Spans {
+	var able attribution.Charges
+	for _, span := range s.breakdown().Spans {
 		if span.Wait == "" && offersApology(&span) { // the time of a wait or a suspension is not the holder's to work in
-			onLastDay := s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Sooner(span.To, deadline))
+			onLastDay := s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Earliest(span.To, deadline))
 			able.Add(partyToApologise(&span), onLastDay)
 		}
 	}
 	if len(able) == 0 { // Add keeps no party without time, so the spans of other days leave nothing
-		return account.Party{}, false
+		return attribution.Party{}, false
 	}
 
-	unit := slices.MaxFunc(able.WithoutOfficers(), func(a, b account.Charge) int { return cmp.Compare(a.Time, b.Time) })
+	unit := slices.MaxFunc(able.WithoutOfficers(), func(a, b attribution.Charge) int { return cmp.Compare(a.Time, b.Time) })
 	for _, own := range able {
 		if own.Party.WithoutOfficer() == unit.Party && 2*own.Time > unit.Time {
 			return own.Party, true
@@ -216,15 +216,15 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest account.Par
 
 // partyToApologise returns whose time a span is, as far as an apology goes. A ruling that charges the time to a unit
 // relieves the officer, but changes no holder, so the duty stays with the unit that had the case.
-func partyToApologise(span *account.Span) account.Party {
-	if span.Reason == account.Ruled && span.Party.Kind != account.ExcusedParty {
+func partyToApologise(span *attribution.Span) attribution.Party {
+	if span.Reason == attribution.Ruled && span.Party.Kind != attribution.ExcusedParty {
 		return span.Unruled.Party.WithoutOfficer()
 	}
 	return span.Party
 }
 
 // offersApology reports whether the procedure offered an apology in a span.
-func offersApology(span *account.Span) bool {
+func offersApology(span *attribution.Span) bool {
 	return span.Visit != nil && span.Visit.State != nil && offers(span.Visit.State, procedure.Apology)
 }
 
@@ -259,7 +259,7 @@ func (s *search) wasShortened(timer string, since time.Time, e *history.Entry) b
 		return change.Timer == timer && change.Due.Before(change.OldDue)
 	}
 	return slices.ContainsFunc(s.Entries[:e.Seq-1], func(earlier history.Entry) bool {
-		isMigration := earlier.Kind == casefile.Migrated
+		isMigration := earlier.Kind == journal.Migrated
 		return isMigration && earlier.At.After(since) && slices.ContainsFunc(earlier.TimerChanges, shortens)
 	})
 }
@@ -282,10 +282,10 @@ func hasApologised(last *history.Entry, t *sla.Timer) bool {
 // offers reports whether a person can issue the document in a state.
 func offers(state *procedure.State, document procedure.IssuedDocument) bool {
 	branchIssues := func(b procedure.Branch) bool { return slices.Contains(b.Issues, document) }
-	return slices.ContainsFunc(state.Moves, func(move *procedure.Move) bool {
-		if move.Automatic() {
+	return slices.ContainsFunc(state.Transitions, func(transition *procedure.Transition) bool {
+		if transition.Automatic() {
 			return false
 		}
-		return slices.Contains(move.Issues, document) || slices.ContainsFunc(move.Branches, branchIssues)
+		return slices.Contains(transition.Issues, document) || slices.ContainsFunc(transition.Branches, branchIssues)
 	})
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -29,7 +29,7 @@ func BenchmarkSurvey(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		s := finding.Survey{Register: w, To: to, Machine: func(e *casefile.Entry) (*procedure.Machine, error) { return machines[e.Pins()], nil }}
+		s := finding.Survey{ConfigLog: w, To: to, Machine: func(e *journal.Entry) (*procedure.Machine, error) { return machines[e.Pins()], nil }}
 		for i := range w.log {
 			if err := s.Add(w.log[i].id, &w.log[i].Entry); err != nil {
 				b.Fatal(err)

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/sla"
 )
@@ -41,7 +41,7 @@ func newOpinion(t *testing.T, askers ...string) *world {
 	w := newWorld(t, "papers", standard(t))
 	w.addBoard()
 	w.machine = w.machine.Request("second")
-	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
+	w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 	w.c.Askers = askers
 	w.do("04/05/2026 08:00 parent open")
 	return w
@@ -64,7 +64,7 @@ func TestAnUnansweredRequestSaysIfItHadNoTimeLeft(t *testing.T) {
 		w := newWorld(t, "papers", standard(t))
 		w.addBoard()
 		w.machine = w.machine.Request("second")
-		w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
+		w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 		w.c.Balance = sla.Balance{Since: at("27/04/2026 08:00"), Allowed: 480, Used: used}
 		w.do("04/05/2026 08:00 parent open")
 		w.do("29/05/2026 09:00")
@@ -96,9 +96,9 @@ func TestAClosureExcusesTheSilenceOfAnOffice(t *testing.T) {
 	w.do("08/05/2026 08:00")
 	w.wantParties("overdue", "held expert/expert2")
 
-	register := correctedWorld{w, w.calendar, at("08/05/2026 09:00")}
+	configLog := correctedWorld{w, w.calendar, at("08/05/2026 09:00")}
 	w.close("08/05/2026 09:00", "2026-05-06", "2026-05-07")
-	found, err := finding.Of(register, w.machine, w.entries, at("08/05/2026 10:00"))
+	found, err := finding.Of(configLog, w.machine, w.entries, at("08/05/2026 10:00"))
 	if err != nil || len(found) > 0 {
 		t.Errorf("the office still had two days, but has the findings %+v: %v", found, err)
 	}
@@ -194,10 +194,10 @@ func TestAClosureMovesTheDayOfTheApologyInAPastPeriod(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
 			w.play("15/01/2026 09:00 desk open title\n15/01/2026 10:00 appraiser claim\n" + c.story)
-			register := correctedWorld{w, w.calendar, at("11/02/2026 09:00")}
+			configLog := correctedWorld{w, w.calendar, at("11/02/2026 09:00")}
 			w.close("11/02/2026 09:00", "2026-02-03", "2026-02-04")
 
-			survey := w.surveyUntil(register, "10/02/2026 17:00")
+			survey := w.surveyUntil(configLog, "10/02/2026 17:00")
 			found := slices.DeleteFunc(survey.Cases, func(f finding.CaseFinding) bool { return f.Indicator != "missing-apology" })
 			if (len(found) > 0) != c.isMissing {
 				t.Fatalf("found %+v", found)

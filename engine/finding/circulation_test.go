@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// circulating is the standard framework with the indicators of circulation only.
-func circulating(t testing.TB) string {
+// looping is the standard framework with the indicators of circulation only.
+func looping(t testing.TB) string {
 	all := standard(t)
 	from, to := strings.Index(all, "  # Circulation:"), strings.Index(all, "  # Stagnation:")
 	if from < 0 || to < from {
@@ -28,7 +28,7 @@ func circulating(t testing.TB) string {
 // newTask is a world with the procedure of tasks and several units for it:
 // "unit division level role", whose officers are "unit" and "unit2".
 func newTask(t testing.TB) *world {
-	w := newWorld(t, "task", circulating(t))
+	w := newWorld(t, "task", looping(t))
 	w.file = organisation.File{District: "d1"}
 	f := &w.file
 	bound := map[string]*organisation.Binding{}
@@ -367,7 +367,7 @@ func TestReturnsAreNotForgotten(t *testing.T) {
 
 // The officer who opens a case has seen it and may send it on at once.
 func TestOpenedAndSent(t *testing.T) {
-	w := newWorld(t, "policy", circulating(t))
+	w := newWorld(t, "policy", looping(t))
 	w.play(`
 		04/03/2026 08:00 ward open
 		04/03/2026 08:01 ward send`)
@@ -375,7 +375,7 @@ func TestOpenedAndSent(t *testing.T) {
 }
 
 func TestRefusedByPolicy(t *testing.T) {
-	w := newWorld(t, "policy", circulating(t))
+	w := newWorld(t, "policy", looping(t))
 	w.play(`
 		04/03/2026 08:00 ward open
 		04/03/2026 09:00 ward send

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -112,7 +112,7 @@ func TestADelayInsideALoopBelongsToTheLoop(t *testing.T) {
 
 func TestARequestIsOverdueBeforeItIsAnswered(t *testing.T) {
 	w := newWorld(t, "reply", standard(t))
-	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
+	w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 	w.play(`
 		04/05/2026 09:00 parent open
 		05/05/2026 09:00 asked claim
@@ -128,8 +128,8 @@ func TestAnAccountSaysWhoseDelayItWas(t *testing.T) {
 	w.do("late", at("17/03/2026 08:30"), "leader", "sign")
 	for unit, want := range map[string]bool{"expert": true, "leader": false} {
 		s := w.survey(finding.Survey{To: at("18/03/2026 17:00"), Owner: finding.Owner{Unit: unit}})
-		if !slices.ContainsFunc(s.Accounts, func(a finding.Account) bool { return a.Overdue && a.Responsible == want }) {
-			t.Errorf("accounts of %s = %+v; want an overdue one with Responsible %v", unit, s.Accounts, want)
+		if !slices.ContainsFunc(s.Breakdowns, func(a finding.Breakdown) bool { return a.Overdue && a.Responsible == want }) {
+			t.Errorf("accounts of %s = %+v; want an overdue one with Responsible %v", unit, s.Breakdowns, want)
 		}
 	}
 }

@@ -26,21 +26,21 @@ func (s *search) addDelay(f Finding, c *casefile.Case) {
 		return
 	}
 
-	known.Cites = append(known.Cites, f.Cites...)
-	slices.Sort(known.Cites)
-	known.Cites = slices.Compact(known.Cites)
-	known.Seq = slices.Max(known.Cites)
+	known.Evidence = append(known.Evidence, f.Evidence...)
+	slices.Sort(known.Evidence)
+	known.Evidence = slices.Compact(known.Evidence)
+	known.Seq = slices.Max(known.Evidence)
 	s.markIndirect(known)
 
 	known.At = calendar.Later(known.At, f.At)
-	known.Since = calendar.Sooner(known.Since, f.Since)
+	known.Since = calendar.Earliest(known.Since, f.Since)
 }
 
 // markIndirect sets Indirect in a finding whose Cites are sorted.
 func (s *search) markIndirect(f *Finding) {
 	if f.Family == Delay && s.Machine != nil {
-		_, afterFirst := s.After(&s.Entries[f.Cites[0]-1])
-		f.Indirect = afterFirst.Holder.Unit != f.Parties[0].Unit
+		_, afterFirst := s.After(&s.Entries[f.Evidence[0]-1])
+		f.Indirect = afterFirst.Assignee.Unit != f.Parties[0].Unit
 	}
 }
 
@@ -67,9 +67,9 @@ func isSameRun(a, b *casefile.Case) bool {
 	})
 }
 
-// loopLife is how long after its last handover a loop still explains a delay. Without such a bound, a unit could answer
+// loopLifetime is how long after its last handover a loop still explains a delay. Without such a bound, a unit could answer
 // for the loop and then shelve the case for good.
-var loopLife = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
+var loopLifetime = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // isInLoop reports whether a unit answers for a loop that had begun when a delay arose, that no progress had ended by
 // then, and that the delay has not outlived. Such a delay belongs to the loop's finding.
@@ -79,7 +79,7 @@ func (s *search) isInLoop(unit string, arose, until time.Time) bool {
 		isParty := slices.ContainsFunc(loop.Parties, func(p Party) bool { return p.Unit == unit })
 		hadBegun := !arose.Before(loop.From)
 		hadEnded := slices.ContainsFunc(s.Entries[loop.Seq:], isEarlierProgress)
-		return isParty && hadBegun && !hadEnded && isWithin(s.Calendar, loopLife, loop.To, until)
+		return isParty && hadBegun && !hadEnded && isWithin(s.Calendar, loopLifetime, loop.To, until)
 	})
 }
 

@@ -16,7 +16,7 @@ func ExampleTrace() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	indicators, err := report.Framework("logs")
+	indicators, err := report.IndicatorSet("logs")
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -60,10 +61,10 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 			if isImproperRequest(w, past, e) {
 				want["improper-supplement"] = []int64{e.Seq} // the episode has one finding
 			}
-			cites := func(f finding.Finding) bool {
-				return f.Indicator == "missing-apology" && slices.Contains(f.Cites, e.Seq)
+			evidence := func(f finding.Finding) bool {
+				return f.Indicator == "missing-apology" && slices.Contains(f.Evidence, e.Seq)
 			}
-			if apologised(e) && since(past, apologised) > 0 && !slices.ContainsFunc(w.findings(), cites) {
+			if apologised(e) && since(past, apologised) > 0 && !slices.ContainsFunc(w.findings(), evidence) {
 				r.Fatalf("the second apology in entry %d is not found", e.Seq)
 			}
 		}
@@ -75,14 +76,14 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 
 // isImproperRequest reports whether an entry asks for documents again, or after the third working day. Repeating a
 // request within 16 working hours of the applicant's upload is proper.
-func isImproperRequest(w *world, past []casefile.Entry, e *casefile.Entry) bool {
+func isImproperRequest(w *world, past []journal.Entry, e *journal.Entry) bool {
 	if !asked(e) {
 		return false
 	}
 	if upload := repeatedUpload(past, e); upload != nil {
 		return w.calendar.Between(upload.At, e.At) > 16*time.Hour
 	}
-	if slices.ContainsFunc(past, func(p casefile.Entry) bool { return asked(&p) }) {
+	if slices.ContainsFunc(past, func(p journal.Entry) bool { return asked(&p) }) {
 		return true
 	}
 	day, open := w.calendar.DateOf(w.entries[0].At), 0
@@ -98,9 +99,9 @@ func isImproperRequest(w *world, past []casefile.Entry, e *casefile.Entry) bool 
 
 // repeatedUpload returns the applicant's own supplement for whose documents request asks again. It returns nil if
 // request asks for anything else, or if an earlier request has already used the case's one repetition.
-func repeatedUpload(past []casefile.Entry, request *casefile.Entry) *casefile.Entry {
+func repeatedUpload(past []journal.Entry, request *journal.Entry) *journal.Entry {
 	var requested []string
-	var supplement *casefile.Entry
+	var supplement *journal.Entry
 	for i := range past {
 		switch e := &past[i]; {
 		case asked(e) && repeatedUpload(past[:i], e) != nil:
@@ -113,19 +114,19 @@ func repeatedUpload(past []casefile.Entry, request *casefile.Entry) *casefile.En
 	}
 
 	isNew := func(name string) bool { return !slices.Contains(requested, name) }
-	if supplement == nil || supplement.Actor != casefile.Applicant || slices.ContainsFunc(request.Lacks, isNew) {
+	if supplement == nil || supplement.Actor != journal.Applicant || slices.ContainsFunc(request.Lacks, isNew) {
 		return nil
 	}
 	return supplement
 }
 
-func apologised(e *casefile.Entry) bool { return e.Event == "apologise" }
+func apologised(e *journal.Entry) bool { return e.Event == "apologise" }
 
-func asked(e *casefile.Entry) bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
+func asked(e *journal.Entry) bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
 
 // since counts entries of a kind in the present run of the timer, which begins
 // with every arrival at the appraiser's.
-func since(past []casefile.Entry, of func(*casefile.Entry) bool) (n int) {
+func since(past []journal.Entry, of func(*journal.Entry) bool) (n int) {
 	for i := range past {
 		if past[i].To == "check" {
 			n = 0

@@ -28,7 +28,7 @@ func runScenarios(t *testing.T, family []string, tales []scenario) {
 			w.wantFindings(x.indicator, x.says...)
 			for _, f := range w.findings() {
 				if f.Indicator != x.indicator && slices.Contains(family, f.Indicator) {
-					t.Errorf("%s found beside: %v", f.Indicator, f.Cites)
+					t.Errorf("%s found beside: %v", f.Indicator, f.Evidence)
 				}
 			}
 		})
@@ -67,7 +67,7 @@ func (w *world) wantSentence(id, want string) {
 	var got []string
 	for _, f := range w.findings() {
 		if f.Indicator == id {
-			got = append(got, f.Explain(w.framework.Indicator(id), names{}, i18n.EN))
+			got = append(got, f.Explain(w.indicatorSet.Indicator(id), names{}, i18n.EN))
 		}
 	}
 	if len(got) != 1 || !strings.Contains(got[0], want) {
@@ -122,15 +122,15 @@ func TestPromptRepeatForUploadedDocumentsIsNoFinding(t *testing.T) {
 }
 
 func TestAProcedureMayAllowASecondRequest(t *testing.T) {
-	for move, want := range map[string][]string{"request": {"3,5 06/03/2026 10:00 25h0m0s"}, "request_twice": nil} {
+	for transition, want := range map[string][]string{"request": {"3,5 06/03/2026 10:00 25h0m0s"}, "request_twice": nil} {
 		w := newTask(t)
-		w.framework = newTown(t).framework
+		w.indicatorSet = newTown(t).indicatorSet
 		w.play(`
 			02/03/2026 08:00 office open
 			02/03/2026 08:05 office place unit=a
-			03/03/2026 09:00 a ` + move + ` reason lacks=paper
+			03/03/2026 09:00 a ` + transition + ` reason lacks=paper
 			04/03/2026 09:00 applicant supplied paper
-			06/03/2026 10:00 a ` + move + " reason lacks=paper")
+			06/03/2026 10:00 a ` + transition + " reason lacks=paper")
 		w.wantFindings("improper-supplement", want...)
 	}
 }

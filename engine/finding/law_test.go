@@ -13,10 +13,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/indicator"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // Law 5, for every indicator of the standard framework: the findings as of an instant
@@ -43,8 +43,8 @@ func TestAsOfAnInstantTheSame(t *testing.T) {
 			until = w.entries[n-1].At.Add(time.Duration(rapid.Int64Range(0, gap-1).Draw(r, "after")) * time.Microsecond)
 		}
 		swept := n // entries that were written; who sweeps later writes the others
-		for swept > 1 && w.entries[swept-1].Actor == casefile.Engine && w.entries[swept-1].Event != casefile.EventRecompute &&
-			w.entries[swept-1].Kind != casefile.ChildEnded && w.entries[swept-1].Kind != casefile.Lifted && rapid.Bool().Draw(r, "not swept") {
+		for swept > 1 && w.entries[swept-1].Actor == journal.Engine && w.entries[swept-1].Event != journal.EventRecompute &&
+			w.entries[swept-1].Kind != journal.ChildEnded && w.entries[swept-1].Kind != journal.Retracted && rapid.Bool().Draw(r, "not swept") {
 			swept--
 		}
 		now := w.found(w.entries, until)
@@ -59,7 +59,7 @@ func TestAsOfAnInstantTheSame(t *testing.T) {
 			if err := checkInvariants(&now[i], w.entries[:n], until); err != nil {
 				r.Fatalf("an invariant is broken: %v, in finding %+v", err, now[i])
 			}
-			says := w.register.LatestFramework().Indicator(now[i].Indicator).Message
+			says := w.configLog.LatestIndicatorSet().Indicator(now[i].Indicator).Message
 			needed := regexp.MustCompile(`\[.*?\]`).ReplaceAllString(strings.ReplaceAll(says.VI+says.EN, "{condition}", now[i].Condition.EN), "")
 			for _, place := range regexp.MustCompile(`{\w+}`).FindAllString(needed, -1) {
 				if said := now[i].Explain(&indicator.Indicator{Message: i18n.Text{EN: place}}, names{}, i18n.EN); said == "" || said == "0" {
@@ -72,8 +72,8 @@ func TestAsOfAnInstantTheSame(t *testing.T) {
 }
 
 // found returns the findings of entries until an instant.
-func (w *walk) found(entries []casefile.Entry, until time.Time) []finding.Finding {
-	found, err := finding.Of(w.register, w.machine, entries, until)
+func (w *walk) found(entries []journal.Entry, until time.Time) []finding.Finding {
+	found, err := finding.Of(w.configLog, w.machine, entries, until)
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -81,12 +81,12 @@ func (w *walk) found(entries []casefile.Entry, until time.Time) []finding.Findin
 }
 
 // checkInvariants checks the invariants of a finding.
-func checkInvariants(f *finding.Finding, entries []casefile.Entry, until time.Time) error {
+func checkInvariants(f *finding.Finding, entries []journal.Entry, until time.Time) error {
 	cited := func(seq int64) bool { return 1 <= seq && seq <= int64(len(entries)) }
 	switch {
-	case len(f.Cites) == 0 || !slices.IsSorted(f.Cites) || len(slices.Compact(slices.Clone(f.Cites))) != len(f.Cites) || f.Seq != f.Cites[len(f.Cites)-1]:
-		return fmt.Errorf("cites %v", f.Cites)
-	case !cited(f.Cites[0]) || !cited(f.Seq) || f.At.Before(entries[f.Seq-1].At) || f.At.After(until):
+	case len(f.Evidence) == 0 || !slices.IsSorted(f.Evidence) || len(slices.Compact(slices.Clone(f.Evidence))) != len(f.Evidence) || f.Seq != f.Evidence[len(f.Evidence)-1]:
+		return fmt.Errorf("cites %v", f.Evidence)
+	case !cited(f.Evidence[0]) || !cited(f.Seq) || f.At.Before(entries[f.Seq-1].At) || f.At.After(until):
 		return fmt.Errorf("the entry that proves it does not, at that instant")
 	case f.To.Before(f.From) || f.Lost < 0:
 		return fmt.Errorf("lost %v", f.Lost)

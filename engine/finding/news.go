@@ -3,13 +3,13 @@ package finding
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // NewSince returns the indexes of those findings of a history that are new, or have a new indicator or party, since
 // the last of some earlier entries. These are the beginning of its journal. Errors come from history.Of.
-func NewSince(r Register, h *History, found []Finding, earlier []casefile.Entry) (indexes []int, err error) {
+func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry) (indexes []int, err error) {
 	var known []Finding
 	if len(found) > 0 && len(earlier) > 0 {
 		then, err := history.Of(r, h.Versions[0], earlier, earlier[len(earlier)-1].At, h.Versions[1:]...)
@@ -47,6 +47,6 @@ func (f *Finding) continues(earlier Finding) bool {
 		}
 	}
 
-	wasCited := func(seq int64) bool { return slices.Contains(earlier.Cites, seq) }
-	return f.Indicator == earlier.Indicator && slices.ContainsFunc(f.Cites, wasCited)
+	wasCited := func(seq int64) bool { return slices.Contains(earlier.Evidence, seq) }
+	return f.Indicator == earlier.Indicator && slices.ContainsFunc(f.Evidence, wasCited)
 }

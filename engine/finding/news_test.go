@@ -8,16 +8,16 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // checkNews follows a journal as a subscriber does. By each entry, every party of every finding must have been announced.
 // Nothing may be news twice, or the scheduler would flag it without end.
-func checkNews(r finding.Register, m *procedure.Machine, entries []casefile.Entry) error {
+func checkNews(r finding.ConfigLog, m *procedure.Machine, entries []journal.Entry) error {
 	announced := map[[3]string]bool{}
 	h := history.New(r, m)
 	for n, e := range entries {

@@ -33,12 +33,12 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 			Settlement finding.Settlement
 		}
 		stateAt := func(at time.Time) (statement, time.Time) {
-			h, err := history.Of(w.register, w.machine, w.entries, at)
+			h, err := history.Of(w.configLog, w.machine, w.entries, at)
 			if err != nil {
 				r.Fatal(err)
 			}
-			found, next := finding.FindWithNext(w.register, h)
-			if !next.IsZero() && !next.After(at) || !reflect.DeepEqual(found, finding.Find(w.register, h)) {
+			found, next := finding.FindWithNext(w.configLog, h)
+			if !next.IsZero() && !next.After(at) || !reflect.DeepEqual(found, finding.Find(w.configLog, h)) {
 				r.Fatalf("at %v the next instant is %v, with %+v", at, next, found)
 			}
 			for i := range found {
@@ -54,7 +54,7 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 		now, end := w.now, w.now.AddDate(0, 2, 0)
 		for i := 0; i < 40 && now.Before(end); i++ {
 			stored, next := stateAt(now)
-			next = calendar.Sooner(next, end)
+			next = calendar.Earliest(next, end)
 			for _, at := range []time.Time{now.Add(next.Sub(now) / 2).Truncate(calendar.Tick), next.Add(-calendar.Tick)} {
 				if fresh, _ := stateAt(at); !reflect.DeepEqual(stored, fresh) {
 					r.Fatalf("from %v nothing should change before %v, but at %v: %s", now, next, at, cmp.Diff(stored, fresh))
@@ -113,25 +113,25 @@ func TestAClosureCanStillChangeACaseThatEndedLate(t *testing.T) {
 	w := newOpinion(t, "expert")
 	w.do("08/05/2026 08:00")
 	closed := at("08/05/2026 09:00")
-	register := correctedWorld{w, w.calendar, closed}
+	configLog := correctedWorld{w, w.calendar, closed}
 	w.close("08/05/2026 09:00", "2026-05-06", "2026-05-07")
 
-	h, err := history.Of(register, w.machine, w.entries, closed.Add(-calendar.Tick))
+	h, err := history.Of(configLog, w.machine, w.entries, closed.Add(-calendar.Tick))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if found, next := finding.FindWithNext(register, h); len(found) == 0 || !next.Equal(closed) {
+	if found, next := finding.FindWithNext(configLog, h); len(found) == 0 || !next.Equal(closed) {
 		t.Errorf("the findings %+v may change at %v, want %v", found, next, closed)
 	}
 }
 
 // sendOnLeave gives some officers of the holding unit a leave without a substitute.
 func (w *walk) sendOnLeave() {
-	today := w.register.LatestCalendar().DateOf(w.now)
+	today := w.configLog.LatestCalendar().DateOf(w.now)
 	for _, suffix := range []string{"-a", "-b", "-c"}[:rapid.IntRange(0, 3).Draw(w.T, "absent")] {
 		if from := today + calendar.Date(rapid.IntRange(0, 3).Draw(w.T, "from")); !w.c.Ended() {
 			until := from + calendar.Date(rapid.IntRange(0, 12).Draw(w.T, "days"))
-			w.file.Leave = append(w.file.Leave, organisation.Leave{Officer: w.c.Holder.Unit + suffix, From: from, To: until})
+			w.file.Leave = append(w.file.Leave, organisation.Leave{Officer: w.c.Assignee.Unit + suffix, From: from, To: until})
 		}
 	}
 	w.load(w.now)

@@ -14,15 +14,15 @@ import (
 // OfficeFinding is a statement about a habit of a unit. It assigns no blame for any single case.
 type OfficeFinding struct {
 	// Indicator is the indicator's id, Framework the version that defines it.
-	Indicator string `json:"indicator"`
-	Framework string `json:"framework"`
+	Indicator    string `json:"indicator"`
+	IndicatorSet string `json:"indicator_set"`
 	// At is when the habit was proven. From and To bound the period concerned.
 	At   time.Time `json:"at"`
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
 	// Count is the number of cases concerned. Cites are the entries that prove it.
-	Count int        `json:"count"`
-	Cites []Citation `json:"cites"`
+	Count    int        `json:"count"`
+	Evidence []Citation `json:"evidence"`
 	// District is the district in whose log it was found.
 	District string `json:"-"`
 	// Unit is the id of the unit.
@@ -49,11 +49,11 @@ type officeDetector interface {
 // officeScan runs the office detectors of one framework over one calendar quarter of a district's log.
 // Its memory is bounded by the number of units, open cases and findings.
 type officeScan struct {
-	district    string
-	framework   *Framework
-	detectors   []configured[officeDetector]
-	from, until time.Time // the start of the quarter, and of the next
-	found       []OfficeFinding
+	district     string
+	indicatorSet *IndicatorSet
+	detectors    []configured[officeDetector]
+	from, until  time.Time // the start of the quarter, and of the next
+	found        []OfficeFinding
 
 	indicator *indicator.Indicator // of the detector that is running
 	history   *history.History     // of the current entry's case, up to that entry
@@ -63,8 +63,8 @@ type officeScan struct {
 }
 
 // newOfficeScan starts a scan for the quarter that contains an instant.
-func newOfficeScan(framework *Framework, cal *calendar.Calendar, at time.Time) *officeScan {
-	detectors := slices.Clone(framework.offices)
+func newOfficeScan(indicatorSet *IndicatorSet, cal *calendar.Calendar, at time.Time) *officeScan {
+	detectors := slices.Clone(indicatorSet.offices)
 	for i := range detectors {
 		detectors[i].detector = detectors[i].detector.fresh()
 	}
@@ -72,10 +72,10 @@ func newOfficeScan(framework *Framework, cal *calendar.Calendar, at time.Time) *
 	year, month, _ := cal.DateOf(at).Civil()
 	firstMonth := month - (month-time.January)%3
 	return &officeScan{
-		framework: framework,
-		detectors: detectors,
-		from:      cal.Midnight(calendar.DateOf(year, firstMonth, 1)),
-		until:     cal.Midnight(calendar.DateOf(year, firstMonth+3, 1)),
+		indicatorSet: indicatorSet,
+		detectors:    detectors,
+		from:         cal.Midnight(calendar.DateOf(year, firstMonth, 1)),
+		until:        cal.Midnight(calendar.DateOf(year, firstMonth+3, 1)),
 	}
 }
 
@@ -97,7 +97,7 @@ func (s *officeScan) add(h *history.History) {
 func (s *officeScan) report(f OfficeFinding) {
 	f.District = s.district
 	f.Indicator = s.indicator.ID
-	f.Framework = s.framework.version
+	f.IndicatorSet = s.indicatorSet.version
 	f.Parameters = s.indicator.Parameters
 	s.found = append(s.found, f)
 }

@@ -20,7 +20,7 @@ func (w *town) offices(to string, want ...string) {
 	local := func(t time.Time) string { return t.In(time.FixedZone("", 7*3600)).Format("02/01 15:04") }
 	var got []string
 	for _, x := range w.survey(finding.Survey{To: at(to)}).Offices {
-		got = append(got, fmt.Sprintf("%s %s %d/%d %s-%s", x.Indicator, x.Unit, x.Count, len(x.Cites), local(x.From), local(x.To)))
+		got = append(got, fmt.Sprintf("%s %s %d/%d %s-%s", x.Indicator, x.Unit, x.Count, len(x.Evidence), local(x.From), local(x.To)))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		w.t.Errorf("findings about offices (-want +got):\n%s", diff)
@@ -74,9 +74,9 @@ func TestAReissuedCaseQueuesAgainInItsUnit(t *testing.T) {
 		"collect:\n    owner: desk", "collect:\n    owner: expert",
 		"      hand_over:", "      reissue: {title: Reissue, needs: reason, sends_back: true, to: examine}\n      hand_over:",
 	).Replace(string(text))
-	machine, _, faults := source.Procedure("permit.yaml", []byte(file), nil)
+	machine, _, diags := source.Procedure("permit.yaml", []byte(file), nil)
 	if machine == nil {
-		t.Fatal(faults.Err())
+		t.Fatal(diags.Err())
 	}
 
 	w := newTown(t)

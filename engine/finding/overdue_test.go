@@ -8,10 +8,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -40,11 +40,11 @@ func wantHoursOverdue(t *testing.T, found []finding.Finding, want ...string) {
 func (w *world) surveyed(from, to string) (found []finding.Finding) {
 	w.t.Helper()
 	s := finding.Survey{
-		Register: w,
-		Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
-		Link:     func(page []*finding.History) error { return history.Link(w.load, page...) },
-		From:     at(from),
-		To:       at(to),
+		ConfigLog: w,
+		Machine:   func(*journal.Entry) (*procedure.Machine, error) { return w.machine, nil },
+		Link:      func(page []*finding.History) error { return history.Link(w.load, page...) },
+		From:      at(from),
+		To:        at(to),
 	}
 
 	for n := 1; n <= len(w.followed)+1; n++ {
@@ -70,11 +70,11 @@ func (w *world) surveyed(from, to string) (found []finding.Finding) {
 }
 
 // withRuling returns a journal that ends with one more entry, which excuses a period.
-func withRuling(journal []casefile.Entry, when, from, to string) []casefile.Entry {
-	last := journal[len(journal)-1]
-	return append(journal, casefile.Entry{
-		Seq: last.Seq + 1, At: at(when), Kind: casefile.Ruled, Actor: "chair", Ruling: &casefile.Ruling{From: at(from), To: at(to)},
-		Rules: last.Rules, Register: last.Register, Calendar: last.Calendar, Holder: last.Holder, Wait: last.Wait,
+func withRuling(journalEntries []journal.Entry, when, from, to string) []journal.Entry {
+	last := journalEntries[len(journalEntries)-1]
+	return append(journalEntries, journal.Entry{
+		Seq: last.Seq + 1, At: at(when), Kind: journal.Ruled, Actor: "chair", Ruling: &journal.Ruling{From: at(from), To: at(to)},
+		Rules: last.Rules, ConfigLog: last.ConfigLog, Calendar: last.Calendar, Assignee: last.Assignee, Wait: last.Wait,
 	})
 }
 
@@ -136,16 +136,16 @@ func TestAShareIsNamedFromAFifthOrFromEightHours(t *testing.T) {
 }
 
 // answerTo returns an answer that the parties of a finding give to it.
-func answerTo(f *finding.Finding) []*casefile.Entry {
-	q := casefile.Question{Indicator: f.Indicator, Cites: f.Cites, Parties: []casefile.Holder{{Unit: f.Parties[0].Unit}}}
-	return []*casefile.Entry{{Questions: []casefile.Question{q}}}
+func answerTo(f *finding.Finding) []*journal.Entry {
+	q := journal.Question{Indicator: f.Indicator, Evidence: f.Evidence, Parties: []journal.Assignee{{Unit: f.Parties[0].Unit}}}
+	return []*journal.Entry{{Questions: []journal.Question{q}}}
 }
 
 // wantStableIDs lets a story go on line by line. Every id and every answer must stay with the unit of its finding.
 func (w *world) wantStableIDs(story ...string) {
 	w.t.Helper()
 	unitByID := map[string]string{}
-	answerByID := map[string][]*casefile.Entry{}
+	answerByID := map[string][]*journal.Entry{}
 	for _, line := range story {
 		w.do(line)
 		found := slices.DeleteFunc(w.findings(), func(f finding.Finding) bool { return f.Family != finding.Delay })
@@ -188,7 +188,7 @@ func (w *world) withoutExperts(from, to string) {
 func (w *world) wantShares(want ...string) {
 	w.t.Helper()
 	var got []string
-	for _, share := range account.Of(w.historyNow()).Shares {
+	for _, share := range attribution.Of(w.historyNow()).Shares {
 		got = append(got, fmt.Sprint(share.Party.Unit, " ", share.Time.Hours()))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -315,13 +315,13 @@ func TestASurveyReadsAheadForTheCasesThatItDoesNotKeep(t *testing.T) {
 
 	var reads []int
 	s := finding.Survey{
-		Register: w,
-		Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
-		To:       at("31/12/2026 17:00"),
-		ReadAhead: func(page []*finding.History) ([][]*casefile.Entry, error) {
+		ConfigLog: w,
+		Machine:   func(*journal.Entry) (*procedure.Machine, error) { return w.machine, nil },
+		To:        at("31/12/2026 17:00"),
+		ReadAhead: func(page []*finding.History) ([][]*journal.Entry, error) {
 			reads = append(reads, len(page))
-			ahead := make([][]*casefile.Entry, len(page))
-			ahead[0] = []*casefile.Entry{ruling}
+			ahead := make([][]*journal.Entry, len(page))
+			ahead[0] = []*journal.Entry{ruling}
 			return ahead, nil
 		},
 	}

@@ -129,7 +129,7 @@ func TestTransferIsJudgedOnlyInItsOwnCase(t *testing.T) {
 				t.Errorf("found %q in the successor, want nothing", got)
 			}
 
-			m.number = m.show(i18n.EN).Trail[0].Number
+			m.number = m.show(i18n.EN).EarlierCases[0].Number
 			if got := summarise(m.passing(i18n.EN)); got != c.want {
 				t.Errorf("found %q in the transferred case, want %q", got, c.want)
 			}

@@ -8,13 +8,14 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // values reads an indicator of the standard framework off a survey, as
 // "name part/whole=value".
 func (w *town) values(s *finding.Survey, id string) (list []string) {
 	w.t.Helper()
-	for _, r := range w.framework.Readings(&s.Sum) {
+	for _, r := range w.indicatorSet.Readings(&s.Sum) {
 		if r.Indicator.ID != id {
 			continue
 		}
@@ -70,7 +71,7 @@ func TestTheRateCountsOpenOverdueCases(t *testing.T) {
 func TestTheAgeSurvivesRefiling(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
-		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: casefile.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 2},
+		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: journal.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 2},
 	}
 	w.do("again", at("30/03/2026 09:00"), "applicant", "open")
 	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})
@@ -108,7 +109,7 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 func TestACaseFiledAgainKeepsItsAge(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
-		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: casefile.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 4},
+		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: journal.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 4},
 	}
 	w.do("again", at("30/03/2026 09:00"), "applicant", "open")
 	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -58,7 +58,7 @@ func TestADelayInAVoidedCaseIsChargedOnce(t *testing.T) {
 			w.do("27/05/2026 09:00 signer sign")
 			w.wantParties("overdue", c.inReplacement...)
 			w.wantLateResult()
-			if largest := account.Of(w.historyNow()).Shares[0]; largest.Party.Officer != "appraiser2" {
+			if largest := attribution.Of(w.historyNow()).Shares[0]; largest.Party.Officer != "appraiser2" {
 				t.Errorf("the largest share is %+v", largest)
 			}
 		})
@@ -96,7 +96,7 @@ func TestALateClosureReachesTheStepsOfAVoidedCase(t *testing.T) {
 	w.do("21/05/2026 16:00 appraiser submit")
 	w.close("22/05/2026 09:00", "2026-05-12", "2026-05-13")
 	w.do("28/05/2026 09:00 signer sign")
-	if shares := account.Of(w.historyNow()).Shares; len(shares) != 1 || shares[0].Party.Unit != "signer" {
+	if shares := attribution.Of(w.historyNow()).Shares; len(shares) != 1 || shares[0].Party.Unit != "signer" {
 		t.Errorf("want a share only for the signer: %+v", shares)
 	}
 }

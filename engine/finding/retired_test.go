@@ -10,7 +10,7 @@ import (
 
 // A district may have recorded a framework of its own, and its register must stay readable.
 func TestARecordedFrameworkMayUseWhatIsRetired(t *testing.T) {
-	framework, faults := finding.NewFramework(indicator.Data{Name: "own", Edition: "1", Indicators: []indicator.Indicator{
+	indicatorSet, diags := finding.NewIndicatorSet(indicator.Data{Name: "own", Edition: "1", Indicators: []indicator.Indicator{
 		{ID: "refiled", Detector: "refiled", Severity: indicator.Warning, Message: i18n.Verbatim("{steps}")},
 		{
 			ID: "passed-on", Detector: "passed-on", Severity: indicator.Warning,
@@ -18,10 +18,10 @@ func TestARecordedFrameworkMayUseWhatIsRetired(t *testing.T) {
 			Message:    i18n.Verbatim("{sender} to {receiver}"),
 		},
 	}})
-	if len(faults) > 0 {
-		t.Fatalf("NewFramework: got the faults %v, want none", faults)
+	if len(diags) > 0 {
+		t.Fatalf("NewFramework: got the faults %v, want none", diags)
 	}
-	if got := framework.Data().Indicators; len(got) != 1 || got[0].ID != "passed-on" {
+	if got := indicatorSet.Data().Indicators; len(got) != 1 || got[0].ID != "passed-on" {
 		t.Errorf("Data: got the indicators %v, want only passed-on", got)
 	}
 }

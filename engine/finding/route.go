@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/loop"
 )
 
@@ -95,11 +95,11 @@ func (s *search) lastChangeOfState() int64 {
 // from or a later one.
 func (s *search) hasCommonHeadDecided(units []string, from int64) bool {
 	for _, e := range s.Entries[from-1:] {
-		if e.Kind != casefile.Forwarded && e.Kind != casefile.Assigned {
+		if e.Kind != journal.Forwarded && e.Kind != journal.Assigned {
 			continue
 		}
 
-		staff := s.Register.Organisation().At(e.At)
+		staff := s.ConfigLog.Organisation().At(e.At)
 		isOutOfReach := func(unit string) bool { return !staff.Oversees(cmp.Or(e.For, e.Actor), unit) }
 		if !slices.ContainsFunc(units, isOutOfReach) {
 			return true

@@ -146,7 +146,7 @@ func TestEachPasserAnswersSeparately(t *testing.T) {
 			t.Errorf("after answering %q: got %s, want %s", id, got, want)
 		}
 
-		item := m.show(i18n.EN).Item
+		item := m.show(i18n.EN).FindingGroup
 		if !slices.Equal(item.Asked, []string{"lea (Land)"}) || len(item.Further) != 1 {
 			t.Errorf("after answering %q: got %+v, want both messages and that Lea owes an answer", id, item)
 		}

@@ -7,9 +7,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -23,8 +23,8 @@ func (w *world) late(timer, until string) map[string]string {
 	due := w.c.DeclaredTimer(timer).Due
 	held := map[string]time.Duration{}
 	late := map[string]string{}
-	for _, span := range account.Of(h).Spans {
-		if unit := span.Holder.Unit; span.To.After(due) {
+	for _, span := range attribution.Of(h).Spans {
+		if unit := span.Assignee.Unit; span.To.After(due) {
 			held[unit] += w.calendar.Between(calendar.Later(span.From, due), span.To)
 			late[unit] = held[unit].String()
 		}
@@ -111,7 +111,7 @@ func TestFridayBatch(t *testing.T) {
 // nothing.
 func TestPlannedConsultation(t *testing.T) {
 	w := newWorld(t, "reply", standard(t))
-	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
+	w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 	w.play(`
 		04/05/2026 09:00 parent open
 		05/05/2026 09:00 asked claim

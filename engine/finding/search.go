@@ -6,7 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator"
 	"github.com/motcua/motcua/engine/sla"
@@ -18,8 +18,8 @@ type caseDetector interface{ find(*search) }
 // search runs the case detectors of a framework over one history, one after the other.
 type search struct {
 	*history.History
-	framework *Framework
-	indicator *indicator.Indicator
+	indicatorSet *IndicatorSet
+	indicator    *indicator.Indicator
 
 	found []Finding
 	first int // the index in found where the current indicator's findings begin
@@ -27,7 +27,7 @@ type search struct {
 	delays []delayEpisode
 	// loops are the findings of a case that went back and forth. The detectors of delay run later, and ask for them.
 	loops []Finding
-	times *account.Account // see account
+	times *attribution.Breakdown // see account
 
 	allPasses []journalPass // see passes
 	hasPasses bool
@@ -41,10 +41,10 @@ type search struct {
 // isObserved reports whether the history comes from the log of another system, and not from a journal.
 func (s *search) isObserved() bool { return s.Machine == nil }
 
-// account returns the account of the case, which it makes at first use. Most cases need none.
-func (s *search) account() *account.Account {
+// breakdown returns the account of the case, which it makes at first use. Most cases need none.
+func (s *search) breakdown() *attribution.Breakdown {
 	if s.times == nil {
-		s.times = account.Of(s.History)
+		s.times = attribution.Of(s.History)
 	}
 	return s.times
 }
@@ -56,20 +56,20 @@ func (s *search) awaitNewSpan() {
 	isInThisSecond := func(at time.Time) bool { return !at.Before(second) && !at.After(s.Until) }
 
 	last := &s.Entries[len(s.Entries)-1]
-	spans := s.account().Spans
+	spans := s.breakdown().Spans
 	hasItsSpan := len(spans) > 0 && spans[len(spans)-1].Entry == last.Seq
 	hasNewEntry := isInThisSecond(last.At) && !hasItsSpan
-	hasNewStaff := isInThisSecond(s.Register.Organisation().NextChange(second))
+	hasNewStaff := isInThisSecond(s.ConfigLog.Organisation().NextChange(second))
 	isMidnight := isInThisSecond(s.Calendar.Midnight(s.Calendar.DateOf(s.Until)))
 
 	if hasNewEntry || hasNewStaff || (isMidnight && s.leaveChangesAt(second)) {
-		s.next = calendar.Sooner(s.next, second.Add(time.Second))
+		s.next = calendar.Earliest(s.next, second.Add(time.Second))
 	}
 }
 
 // leaveChangesAt reports whether anybody's leave begins or ends at an instant. It may be that of a substitute.
 func (s *search) leaveChangesAt(at time.Time) bool {
-	staff := s.Register.Organisation().At(s.Until)
+	staff := s.ConfigLog.Organisation().At(s.Until)
 	return slices.ContainsFunc(staff.People(), func(officer string) bool {
 		return staff.AwayUntil(officer, at.Add(-calendar.Tick)).IsZero() != staff.AwayUntil(officer, at).IsZero()
 	})
@@ -78,7 +78,7 @@ func (s *search) leaveChangesAt(at time.Time) bool {
 // lacksVoidedCase reports whether the case replaces one whose journal is not at hand. The account then knows neither
 // how much of each step's time had been used, nor how much had been allowed.
 func (s *search) lacksVoidedCase() bool {
-	return !s.Case.Predecessor.Receipt.IsZero() && s.Relatives[s.Case.Follows].History == nil
+	return !s.Case.Predecessor.ReceivedAt.IsZero() && s.Relatives[s.Case.Follows].History == nil
 }
 
 // hasCome reports whether an instant is not after the end of a span. If it is after it and the span lasts, time alone
@@ -89,7 +89,7 @@ func (s *search) hasCome(at time.Time, period *span) bool {
 	}
 
 	if period.to == nil {
-		s.next = calendar.Sooner(s.next, at)
+		s.next = calendar.Earliest(s.next, at)
 	}
 	return false
 }
@@ -97,7 +97,7 @@ func (s *search) hasCome(at time.Time, period *span) bool {
 // report adds a finding that is proven by e, and cites e. To defaults to the instant at
 // which e took effect.
 func (s *search) report(e *history.Entry, f Finding) {
-	f.Cites = append(f.Cites, e.Seq)
+	f.Evidence = append(f.Evidence, e.Seq)
 	if f.To.IsZero() {
 		f.To = e.EffectiveAt()
 	}
@@ -106,7 +106,7 @@ func (s *search) report(e *history.Entry, f Finding) {
 
 // reportOngoing is like report, but replaces the earlier findings that f continues.
 func (s *search) reportOngoing(e *history.Entry, f Finding) {
-	f.Cites = append(f.Cites, e.Seq)
+	f.Evidence = append(f.Evidence, e.Seq)
 	s.supersede(&f)
 	s.report(e, f)
 }
@@ -114,15 +114,15 @@ func (s *search) reportOngoing(e *history.Entry, f Finding) {
 // supersede removes the current indicator's findings that f continues: those all of whose entries it cites too.
 // f takes their Since if that is earlier, or if it has none.
 func (s *search) supersede(f *Finding) {
-	slices.Sort(f.Cites)
+	slices.Sort(f.Evidence)
 	isUncited := func(seq int64) bool {
-		_, isCited := slices.BinarySearch(f.Cites, seq)
+		_, isCited := slices.BinarySearch(f.Evidence, seq)
 		return !isCited
 	}
 
 	kept := s.found[:s.first]
 	for _, earlier := range s.found[s.first:] {
-		isContinued := !slices.ContainsFunc(earlier.Cites, isUncited)
+		isContinued := !slices.ContainsFunc(earlier.Evidence, isUncited)
 		if !isContinued {
 			kept = append(kept, earlier)
 			continue
@@ -139,12 +139,12 @@ func (s *search) supersede(f *Finding) {
 func (s *search) add(at time.Time, f Finding) {
 	f.Indicator = s.indicator.ID
 	f.Family = FamilyOf(s.indicator.Detector)
-	f.Framework = s.framework.version
+	f.IndicatorSet = s.indicatorSet.version
 	f.Parameters = s.indicator.Parameters
 
-	slices.Sort(f.Cites)
-	f.Cites = slices.Compact(f.Cites)
-	f.Seq = f.Cites[len(f.Cites)-1]
+	slices.Sort(f.Evidence)
+	f.Evidence = slices.Compact(f.Evidence)
+	f.Seq = f.Evidence[len(f.Evidence)-1]
 	s.markIndirect(&f)
 
 	f.At = at
@@ -250,10 +250,10 @@ func joinPauses(a, b []calendar.Pause) []calendar.Pause {
 
 // atMost returns how often the procedure allows an entry's move, or 0 for no bound.
 func atMost(e *history.Entry) int {
-	if e.Move == nil {
+	if e.Transition == nil {
 		return 0
 	}
-	return e.Move.AtMost
+	return e.Transition.AtMost
 }
 
 // chain is the sequence of a case's holders at one level.
@@ -262,9 +262,9 @@ type chain []history.HoldingPeriod
 // party returns the holder of a holding period at a level as a party.
 func party(level history.Level, part Part, period *history.HoldingPeriod) Party {
 	if level == history.Officers {
-		return Party{Part: part, Unit: period.Unit, Officer: period.Holder}
+		return Party{Part: part, Unit: period.Unit, Officer: period.Assignee}
 	}
-	return Party{Part: part, Unit: period.Holder}
+	return Party{Part: part, Unit: period.Assignee}
 }
 
 // openingSeq is the sequence number of the entry that opens a case.

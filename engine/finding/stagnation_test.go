@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -135,7 +135,7 @@ func TestSentBackInsteadOfDecided(t *testing.T) {
 func TestNoAnswer(t *testing.T) {
 	open := func(t *testing.T) *world {
 		w := newWorld(t, "consultation", standard(t))
-		w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
+		w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 		w.do("04/05/2026 09:00 parent open question")
 		w.do("04/05/2026 10:00 consulted claim")
 		return w
@@ -218,8 +218,8 @@ func TestOngoingIdleCountsTheSameHoursAsTheAccount(t *testing.T) {
 
 	const want = (12*8 + 6) * time.Hour
 	var unassigned time.Duration
-	for _, span := range account.Of(w.historyNow()).Spans {
-		if span.Reason == account.Unassigned {
+	for _, span := range attribution.Of(w.historyNow()).Spans {
+		if span.Reason == attribution.Unassigned {
 			unassigned += span.Time
 		}
 	}

@@ -39,11 +39,11 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	want := finding.Sum{
 		Filed: finding.Tally{
 			Carried: 1, New: 1, OnTime: 1, Missed: 1, Results: 1, Worked: 81 * time.Hour, Ages: []int{5},
-			FirstPromises: finding.FirstPromiseCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
+			OriginalDues: finding.OriginalDueCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
 		// The permit was settled in the period, and the letter became late in it.
 		Units: []finding.UnitWork{
-			{District: "d1", Unit: "expert", Steps: 2, Over: 1_000_000, Excess: 16 * time.Hour},
+			{District: "d1", Unit: "expert", Steps: 2, Over: 1_000_000, Overrun: 16 * time.Hour},
 			{District: "d1", Unit: "leader", Steps: 1}, // 10 hours over, but the permit was on time
 		},
 		Queues: []finding.Queue{{
@@ -78,21 +78,21 @@ func TestWhatWasNotTheirs(t *testing.T) {
 	w.do("c", at("17/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("17/03/2026 11:00"), "leader", "sign")
 	s := w.survey(finding.Survey{To: at("17/03/2026 17:00"), Owner: finding.Owner{Unit: "leader"}})
-	want := []finding.Account{{
+	want := []finding.Breakdown{{
 		Worked: 2 * time.Hour, Others: 88 * time.Hour, District: "d1", Case: "c", Procedure: "permit", Open: true, Overdue: true,
 	}}
-	if diff := gocmp.Diff(want, s.Accounts); diff != "" {
+	if diff := gocmp.Diff(want, s.Breakdowns); diff != "" {
 		t.Errorf("accounts of leader (-want +got):\n%s", diff)
 	}
 
 	// From 10:00 on, only their last hour is in the period.
 	s = w.survey(finding.Survey{From: at("17/03/2026 10:00"), To: at("17/03/2026 17:00"), Owner: finding.Owner{Unit: "leader"}})
 	want[0].Worked, want[0].Others = time.Hour, 0
-	if diff := gocmp.Diff(want, s.Accounts); diff != "" {
+	if diff := gocmp.Diff(want, s.Breakdowns); diff != "" {
 		t.Errorf("accounts of leader from 10:00 (-want +got):\n%s", diff)
 	}
-	if s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Owner: finding.Owner{Officer: "leader"}}); len(s.Accounts) > 0 {
-		t.Errorf("an officer who never took it on: %+v", s.Accounts)
+	if s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Owner: finding.Owner{Officer: "leader"}}); len(s.Breakdowns) > 0 {
+		t.Errorf("an officer who never took it on: %+v", s.Breakdowns)
 	}
 }
 
@@ -114,14 +114,14 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	}
 	w.do("c", at("04/03/2026 09:00"))
 	s := w.survey(finding.Survey{To: at("04/03/2026 10:00"), Owner: finding.Owner{Unit: "expert"}})
-	if s.Accounts[0].Worked != 3*time.Hour {
-		t.Errorf("accounts of expert = %+v; want 3h worked in the first", s.Accounts)
+	if s.Breakdowns[0].Worked != 3*time.Hour {
+		t.Errorf("accounts of expert = %+v; want 3h worked in the first", s.Breakdowns)
 	}
 }
 
 // wanderTown plays random cases, with or without sweeps in between.
 func wanderTown(t *rapid.T, w *town) {
-	moves := map[string][][]string{
+	transitions := map[string][][]string{
 		"write": {{"expert", "issue"}},
 		"examine": {
 			{"expert", "submit"},
@@ -152,11 +152,11 @@ func wanderTown(t *rapid.T, w *town) {
 		if rapid.Bool().Draw(t, "sweep") {
 			continue
 		}
-		move := rapid.SampledFrom(moves[c.State]).Draw(t, "move")
-		if move[1] == "claim" && c.Holder.Officer != "" || c.Holder.Officer != "" && c.Holder.Officer != move[0] {
+		transition := rapid.SampledFrom(transitions[c.State]).Draw(t, "move")
+		if transition[1] == "claim" && c.Assignee.Officer != "" || c.Assignee.Officer != "" && c.Assignee.Officer != transition[0] {
 			continue
 		}
-		w.do(c.ID, now, move...)
+		w.do(c.ID, now, transition...)
 	}
 }
 
@@ -186,7 +186,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 			rt.Errorf("the procedures have %v, the district %d", sum, s.Sum.Filed.Received())
 		}
 		slices.SortStableFunc(w.log, func(a, b line) int { return cmp.Compare(a.id, b.id) }) // case after case
-		again := finding.Survey{Register: w, From: q.From, To: q.To, Machine: s.Machine}
+		again := finding.Survey{ConfigLog: w, From: q.From, To: q.To, Machine: s.Machine}
 		for i := range w.log {
 			if err := again.Add(w.log[i].id, &w.log[i].Entry); err != nil {
 				rt.Fatal(err)

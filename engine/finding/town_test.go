@@ -10,8 +10,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -22,21 +24,21 @@ import (
 // they write. Each role has a unit of its name, with officers "role" and "role2".
 // It is the register that surveys read, too.
 type town struct {
-	t         testing.TB
-	machines  map[string]*procedure.Machine
-	calendar  *calendar.Calendar
-	before    *calendar.Calendar // that it replaced, if any
-	framework *finding.Framework
-	org       *organisation.Timeline
-	cases     map[string]*casefile.Case
-	log       []line
-	buf       casefile.Decision
+	t            testing.TB
+	machines     map[string]*procedure.Machine
+	calendar     *calendar.Calendar
+	before       *calendar.Calendar // that it replaced, if any
+	indicatorSet *finding.IndicatorSet
+	org          *organisation.Timeline
+	cases        map[string]*casefile.Case
+	log          []line
+	buf          decider.Decision
 }
 
 // line is an entry of the district's log.
 type line struct {
 	id string
-	casefile.Entry
+	journal.Entry
 }
 
 func (w *town) Calendar(version string) *calendar.Calendar {
@@ -45,9 +47,9 @@ func (w *town) Calendar(version string) *calendar.Calendar {
 	}
 	return w.calendar
 }
-func (w *town) CalendarAt(time.Time) *calendar.Calendar { return w.calendar }
-func (w *town) Framework(int64) *finding.Framework      { return w.framework }
-func (w *town) Organisation() *organisation.Timeline    { return w.org }
+func (w *town) CalendarAt(time.Time) *calendar.Calendar  { return w.calendar }
+func (w *town) IndicatorSet(int64) *finding.IndicatorSet { return w.indicatorSet }
+func (w *town) Organisation() *organisation.Timeline     { return w.org }
 
 func newTown(t testing.TB) *town {
 	t.Helper()
@@ -58,9 +60,9 @@ func newTown(t testing.TB) *town {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, _, faults := source.Procedure(name+".yaml", text, nil)
+		m, _, diags := source.Procedure(name+".yaml", text, nil)
 		if m == nil {
-			t.Fatal(faults.Err())
+			t.Fatal(diags.Err())
 		}
 		w.machines[name] = m
 		for _, role := range m.Roles {
@@ -77,7 +79,7 @@ func newTown(t testing.TB) *town {
 	if w.calendar, err = procedures.Calendar("vietnam"); err != nil {
 		t.Fatal(err)
 	}
-	if w.framework, err = shipped.Framework(""); err != nil {
+	if w.indicatorSet, err = shipped.IndicatorSet(""); err != nil {
 		t.Fatal(err)
 	}
 	if w.org, err = (*organisation.Timeline)(nil).With(7, at("01/01/2025 00:00"), calendar.Vietnam.Zone(), f.Facts()); err != nil {
@@ -102,30 +104,30 @@ func (w *town) receive(id, procedure string, now time.Time, actor string) {
 // do executes a command that must be accepted. Without words it only lets time pass.
 func (w *town) do(id string, now time.Time, words ...string) {
 	w.t.Helper()
-	var cmd *casefile.Command
+	var cmd *decider.Command
 	if len(words) > 0 {
-		cmd = &casefile.Command{ID: "x", Actor: words[0], Event: words[1]}
+		cmd = &decider.Command{ID: "x", Actor: words[0], Event: words[1]}
 		for _, word := range words[2:] {
 			name, value, _ := strings.Cut(word, "=")
 			switch name {
 			case "lacks":
 				cmd.Lacks = []string{value}
 			case "plan":
-				cmd.Documents = append(cmd.Documents, casefile.Document{Name: name, Commitment: casefile.Commitment{2}})
+				cmd.Documents = append(cmd.Documents, journal.Document{Name: name, Commitment: journal.Commitment{2}})
 			case "new_date":
-				cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: name, Text: value})
+				cmd.Inputs = append(cmd.Inputs, journal.Input{Name: name, Text: value})
 			default:
-				cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: name, Commitment: casefile.Commitment{1}})
+				cmd.Inputs = append(cmd.Inputs, journal.Input{Name: name, Commitment: journal.Commitment{1}})
 			}
 		}
 	}
 	c := w.cases[id]
 	m := w.machines[c.Procedure]
-	if err := casefile.DecideIn(m, w, w.org, c, cmd, now, &w.buf); err != nil {
+	if err := decider.DecideIn(m, w, w.org, c, cmd, now, &w.buf); err != nil {
 		w.t.Fatalf("DecideIn for case %s at %s of %v: %v", id, now, words, err)
 	}
 	for i := range w.buf.Entries {
-		_, e, err := casefile.DecodeEntry(casefile.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))
+		_, e, err := journal.DecodeEntry(journal.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))
 		if err == nil {
 			err = casefile.Apply(c, &e)
 		}
@@ -157,7 +159,7 @@ func (w *town) survey(s finding.Survey) *finding.Survey {
 		}
 	}
 	slices.SortStableFunc(w.log, func(a, b line) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.id, b.id)) })
-	s.Register, s.Machine = w, func(e *casefile.Entry) (*procedure.Machine, error) {
+	s.ConfigLog, s.Machine = w, func(e *journal.Entry) (*procedure.Machine, error) {
 		rulesHash := e.Pins()
 		for _, m := range w.machines {
 			if m.RulesHash == rulesHash {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // Trace is a case of another system, as the events of its log show it.
@@ -25,7 +25,7 @@ func NewTrace(system ForeignSystem) *Trace {
 // from casefile.Apply, and leave the trace unusable.
 func (t *Trace) Observe(at time.Time, state, unit string) error {
 	at = calendar.Later(at, t.history.Case.At)
-	return t.history.Observe(history.Observation{At: at, State: state, Holder: casefile.Holder{Unit: unit}})
+	return t.history.Observe(history.Observation{At: at, State: state, Assignee: journal.Assignee{Unit: unit}})
 }
 
 // Findings returns the findings as of the last event. They cite events by number, from 1, and
@@ -38,7 +38,7 @@ func (t *Trace) Findings() []Finding {
 		f := &found[i]
 		isAboutHandovers := len(f.Parties) > 0 && f.Parties[0].Part != Held
 		if isAboutHandovers {
-			f.Cites = t.withSenders(f.Cites)
+			f.Evidence = t.withSenders(f.Evidence)
 		}
 	}
 	return found
@@ -48,25 +48,25 @@ func (t *Trace) Findings() []Finding {
 // but an event shows only who has the case. It takes the event with which the sender got the case
 // to show a handover, and the one before that to show a return.
 func (t *Trace) withSenders(handovers []int64) []int64 {
-	cites := slices.Clone(handovers)
+	evidence := slices.Clone(handovers)
 	for _, seq := range handovers {
 		handover := &t.history.Entries[seq-1]
 		sendersArrival := t.previousArrival(handover)
-		cites = append(cites, sendersArrival.Seq)
+		evidence = append(evidence, sendersArrival.Seq)
 		if handover.Route.IsReturn() {
-			cites = append(cites, t.previousArrival(sendersArrival).Seq)
+			evidence = append(evidence, t.previousArrival(sendersArrival).Seq)
 		}
 	}
 
-	slices.Sort(cites)
-	return slices.Compact(cites)
+	slices.Sort(evidence)
+	return slices.Compact(evidence)
 }
 
 // previousArrival returns the event with which the holder before e got the case, or else the first.
 func (t *Trace) previousArrival(e *history.Entry) *history.Entry {
 	entries := t.history.Entries
 	i := max(0, e.Seq-2) // the index of the event before e
-	for i > 0 && entries[i].Holder == entries[i].Before.Holder {
+	for i > 0 && entries[i].Assignee == entries[i].Before.Assignee {
 		i--
 	}
 	return &entries[i]

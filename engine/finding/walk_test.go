@@ -13,9 +13,11 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -30,9 +32,9 @@ func machines(t testing.TB) []*procedure.Machine {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, _, faults := source.Procedure(name+".yaml", b, lookup)
+		m, _, diags := source.Procedure(name+".yaml", b, lookup)
 		if m == nil {
-			t.Fatal(faults.Err())
+			t.Fatal(diags.Err())
 		}
 		list = append(list, m)
 	}
@@ -42,19 +44,19 @@ func machines(t testing.TB) []*procedure.Machine {
 // walk is a random history of one case in a district whose register changes.
 type walk struct {
 	*rapid.T
-	machine  *procedure.Machine
-	file     organisation.File
-	register *register.State
-	closed   []calendar.Closure
-	now      time.Time
-	c        *casefile.Case
-	entries  []casefile.Entry
-	buf      casefile.Decision
+	machine   *procedure.Machine
+	file      organisation.File
+	configLog *configlog.State
+	closed    []calendar.Closure
+	now       time.Time
+	c         *casefile.Case
+	entries   []journal.Entry
+	buf       decider.Decision
 }
 
 // newWalk binds each role to two units of three officers.
 func newWalk(t *rapid.T, m *procedure.Machine) *walk {
-	w := &walk{T: t, machine: m, register: &register.State{District: "d1"}, now: at("02/03/2026 09:00")}
+	w := &walk{T: t, machine: m, configLog: &configlog.State{District: "d1"}, now: at("02/03/2026 09:00")}
 	w.file = organisation.File{District: "d1", Calendar: "vietnam"}
 	for _, r := range m.Roles {
 		b := organisation.Binding{Role: r.Name}
@@ -70,7 +72,7 @@ func newWalk(t *rapid.T, m *procedure.Machine) *walk {
 	w.load(w.now.Add(-time.Hour))
 	w.c = &casefile.Case{ID: "c1", District: "d1"}
 	if slices.Contains(m.Open.By, procedure.ByParent) {
-		w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
+		w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 	}
 	return w
 }
@@ -82,9 +84,9 @@ func (w *walk) load(at time.Time) {
 	if err != nil {
 		w.Fatal(err)
 	}
-	records, err := w.register.RecordsForFile(&w.file, cal, rapid.SampledFrom(editions()).Draw(w.T, "indicators"), register.CommandLine, at)
+	records, err := w.configLog.RecordsForFile(&w.file, cal, rapid.SampledFrom(editions()).Draw(w.T, "indicators"), configlog.CommandLine, at)
 	if err == nil {
-		w.register, err = w.register.With(records)
+		w.configLog, err = w.configLog.With(records)
 	}
 	if err != nil {
 		w.Fatal(err)
@@ -100,13 +102,13 @@ var vietnam = sync.OnceValue(func() *calendar.Calendar {
 })
 
 // editions are the standard framework, and a stricter one.
-var editions = sync.OnceValue(func() []*finding.Framework {
+var editions = sync.OnceValue(func() []*finding.IndicatorSet {
 	text, err := os.ReadFile("../internal/indicator/shipped/standard.yaml")
 	if err != nil {
 		panic(err)
 	}
 	stricter := strings.NewReplacer("5 working days", "2 working days", "16 working hours", "3 working hours", "returns: 2", "returns: 1").Replace(string(text))
-	var list []*finding.Framework
+	var list []*finding.IndicatorSet
 	for _, text := range []string{string(text), stricter} {
 		f, err := shipped.Read("standard.yaml", []byte(text))
 		if err != nil {
@@ -124,7 +126,7 @@ func (w *walk) step() {
 	switch {
 	case rapid.IntRange(0, 9).Draw(w.T, "register") > 0:
 	case rapid.Bool().Draw(w.T, "closure"):
-		day := w.register.LatestCalendar().DateOf(w.now) + calendar.Date(rapid.IntRange(-9, 9).Draw(w.T, "day"))
+		day := w.configLog.LatestCalendar().DateOf(w.now) + calendar.Date(rapid.IntRange(-9, 9).Draw(w.T, "day"))
 		if !slices.ContainsFunc(w.closed, func(c calendar.Closure) bool { return c.Date == day }) {
 			w.closed = append(w.closed, calendar.Closure{Date: day})
 		}
@@ -138,13 +140,13 @@ func (w *walk) step() {
 }
 
 // decide executes a command, which may be refused.
-func (w *walk) decide(cmd *casefile.Command) {
-	err := casefile.DecideIn(w.machine, w.register, w.register.Timeline, w.c, cmd, w.now, &w.buf)
+func (w *walk) decide(cmd *decider.Command) {
+	err := decider.DecideIn(w.machine, w.configLog, w.configLog.Timeline, w.c, cmd, w.now, &w.buf)
 	if _, refused := err.(*casefile.Refusal); err != nil && !refused {
 		w.Fatal(err)
 	}
 	for i := range w.buf.Entries {
-		_, e, err := casefile.DecodeEntry(casefile.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))
+		_, e, err := journal.DecodeEntry(journal.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))
 		if err != nil {
 			w.Fatal(err)
 		}
@@ -157,31 +159,31 @@ func (w *walk) decide(cmd *casefile.Command) {
 
 // command returns the end of a child, or a command that somebody may give now with the
 // input that its move needs.
-func (w *walk) command() *casefile.Command {
+func (w *walk) command() *decider.Command {
 	for i := range w.c.Children {
 		if ch := &w.c.Children[i]; ch.Open() && rapid.Bool().Draw(w.T, "ends") {
 			ended := w.now.Add(-time.Duration(rapid.IntRange(0, 99).Draw(w.T, "ago")) * time.Hour)
-			if ended.Before(w.c.Visit.Started) {
-				ended = w.c.Visit.Started
+			if ended.Before(w.c.StepTimer.Started) {
+				ended = w.c.StepTimer.Started
 			}
-			return &casefile.Command{Event: casefile.EventChildEnded, End: &casefile.ChildEnd{Case: ch.ID, State: "x", Outcome: procedure.Done, At: ended}}
+			return &decider.Command{Event: journal.EventChildEnded, End: &decider.ChildEnd{Case: ch.ID, State: "x", Outcome: procedure.Done, At: ended}}
 		}
 	}
-	var options []casefile.Option
+	var options []decider.Option
 	var actors []string
 	ask := func(actor string) {
-		for _, o := range casefile.OptionsFor(w.machine, w.register.Timeline, w.c, actor, "", w.now) {
-			final := o.Move != nil && slices.ContainsFunc(o.Move.Branches, func(b procedure.Branch) bool {
+		for _, o := range decider.OptionsFor(w.machine, w.configLog.Timeline, w.c, actor, "", w.now) {
+			final := o.Transition != nil && slices.ContainsFunc(o.Transition.Branches, func(b procedure.Branch) bool {
 				s := w.machine.State(b.To)
 				return s != nil && s.Final()
 			})
-			if o.Event != casefile.EventNote && !final || rapid.IntRange(0, 9).Draw(w.T, "seldom") == 0 {
+			if o.Event != journal.EventNote && !final || rapid.IntRange(0, 9).Draw(w.T, "seldom") == 0 {
 				options, actors = append(options, o), append(actors, actor)
 			}
 		}
 	}
-	ask(casefile.Applicant)
-	ask(casefile.Parent)
+	ask(journal.Applicant)
+	ask(journal.Parent)
 	for _, u := range w.file.Units {
 		ask(rapid.SampledFrom(u.Officers).Draw(w.T, "officer").ID)
 	}
@@ -189,43 +191,43 @@ func (w *walk) command() *casefile.Command {
 		return nil
 	}
 	i := rapid.IntRange(0, len(options)-1).Draw(w.T, "option")
-	cmd := &casefile.Command{ID: "x", Actor: actors[i], Event: options[i].Event}
-	w.furnish(cmd, options[i].Move)
+	cmd := &decider.Command{ID: "x", Actor: actors[i], Event: options[i].Event}
+	w.furnish(cmd, options[i].Transition)
 	return cmd
 }
 
 // furnish gives a command what one of its branches needs.
-func (w *walk) furnish(cmd *casefile.Command, mv *procedure.Move) {
-	if mv == nil {
-		cmd.Inputs = []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
-		cmd.Officer = w.c.Holder.Unit + "-b"
-		if cmd.Event == casefile.EventForward {
+func (w *walk) furnish(cmd *decider.Command, trans *procedure.Transition) {
+	if trans == nil {
+		cmd.Inputs = []journal.Input{{Name: procedure.NeedReason, Commitment: journal.Commitment{1}}}
+		cmd.Officer = w.c.Assignee.Unit + "-b"
+		if cmd.Event == journal.EventForward {
 			cmd.Unit = rapid.SampledFrom(w.file.Units).Draw(w.T, "unit").ID
 		}
 		return
 	}
-	b := rapid.SampledFrom(mv.Branches).Draw(w.T, "branch")
+	b := rapid.SampledFrom(trans.Branches).Draw(w.T, "branch")
 	if s := w.machine.State(b.To); s != nil && !s.Final() {
 		cmd.Unit = fmt.Sprint(s.Owner, "-", rapid.IntRange(1, 2).Draw(w.T, "desk"))
 		for _, ch := range s.Opens {
 			if ch.At != "" {
-				cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: ch.Name, Unit: ch.At + "-2"})
+				cmd.Units = append(cmd.Units, decider.ChildUnit{Child: ch.Name, Unit: ch.At + "-2"})
 			}
 		}
 	}
-	for _, n := range slices.Concat(mv.Needs, b.Needs) {
+	for _, n := range slices.Concat(trans.Needs, b.Needs) {
 		switch f := w.machine.Field(n.Name); {
 		case n.Optional && rapid.Bool().Draw(w.T, "left out"):
 		case n.Name == procedure.NeedLacks:
 			cmd.Lacks = []string{rapid.SampledFrom(w.machine.Documents).Draw(w.T, "lacks").Name}
 		case n.Name == procedure.NeedReason:
-			cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: n.Name, Commitment: casefile.Commitment{1}})
+			cmd.Inputs = append(cmd.Inputs, journal.Input{Name: n.Name, Commitment: journal.Commitment{1}})
 		case f == nil:
-			cmd.Documents = append(cmd.Documents, casefile.Document{Name: n.Name, Commitment: casefile.Commitment{2}})
+			cmd.Documents = append(cmd.Documents, journal.Document{Name: n.Name, Commitment: journal.Commitment{2}})
 		default:
-			g := casefile.Input{Name: n.Name, Text: w.text(f)}
+			g := journal.Input{Name: n.Name, Text: w.text(f)}
 			if f.Personal {
-				g.Commitment = casefile.Commitment{3}
+				g.Commitment = journal.Commitment{3}
 			}
 			cmd.Inputs = append(cmd.Inputs, g)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 )
 
 func init() { testenv.FixProperties(20) }
@@ -39,18 +39,18 @@ func wander(t *rapid.T, w *world, most int) {
 			break
 		}
 		now = now.Add(rapid.SampledFrom([]time.Duration{time.Minute, 20 * time.Minute, 20 * time.Minute, 26 * time.Hour}).Draw(t, "gap"))
-		move := rapid.SampledFrom(commandsByState[w.c.State]).Draw(t, "move")
-		if strings.HasPrefix(move, "place") || strings.HasPrefix(move, "forward") || strings.HasPrefix(move, "name") {
-			move += " unit=" + rapid.SampledFrom(units).Draw(t, "unit")
+		transition := rapid.SampledFrom(commandsByState[w.c.State]).Draw(t, "move")
+		if strings.HasPrefix(transition, "place") || strings.HasPrefix(transition, "forward") || strings.HasPrefix(transition, "name") {
+			transition += " unit=" + rapid.SampledFrom(units).Draw(t, "unit")
 		}
 
-		officer := w.c.Holder.Unit + rapid.SampledFrom([]string{"", "2"}).Draw(t, "officer")
-		_ = w.execute(w.command(cmp.Or(w.c.Holder.Officer, officer)+" "+move), now)
+		officer := w.c.Assignee.Unit + rapid.SampledFrom([]string{"", "2"}).Draw(t, "officer")
+		_ = w.execute(w.command(cmp.Or(w.c.Assignee.Officer, officer)+" "+transition), now)
 
 		staffing := rapid.SampledFrom([]string{"", "claim", "claim", "release"}).Draw(t, "staffing")
 		if staffing != "" && !w.c.Ended() {
 			now = now.Add(time.Hour)
-			_ = w.execute(w.command(cmp.Or(w.c.Holder.Officer, w.c.Holder.Unit)+" "+staffing), now)
+			_ = w.execute(w.command(cmp.Or(w.c.Assignee.Officer, w.c.Assignee.Unit)+" "+staffing), now)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func TestOnlyPassersAreNamed(t *testing.T) {
 					isTheirs := e.Actor == party.Officer || (party.Officer == "" && strings.TrimSuffix(e.Actor, "2") == party.Unit)
 					return isTheirs && slices.Contains(passes, e.Event)
 				}
-				if !slices.ContainsFunc(f.Cites, isTheirPass) {
+				if !slices.ContainsFunc(f.Evidence, isTheirPass) {
 					r.Fatalf("no cited entry is a pass of %v: %+v", party, f)
 				}
 			}
@@ -98,11 +98,11 @@ func TestHoursInAFindingNeverExceedTheAccount(t *testing.T) {
 		wander(r, w, 60)
 
 		left := map[finding.Party]time.Duration{}
-		for _, span := range account.Of(w.historyNow()).Spans {
-			if span.Reason == account.Held {
+		for _, span := range attribution.Of(w.historyNow()).Spans {
+			if span.Reason == attribution.Held {
 				left[finding.Party{Unit: span.Party.Unit, Officer: span.Party.Officer}] += span.Time
 			}
-			if span.Reason == account.Held || span.Reason == account.Unassigned {
+			if span.Reason == attribution.Held || span.Reason == attribution.Unassigned {
 				left[finding.Party{Unit: span.Party.Unit}] += span.Time
 			}
 		}

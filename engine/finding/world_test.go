@@ -13,10 +13,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -26,23 +28,23 @@ import (
 // world is one district with one procedure and one case. It is the register that
 // findings read, too.
 type world struct {
-	t         testing.TB
-	machine   *procedure.Machine
-	calendar  *calendar.Calendar // in force
-	calendars map[string]*calendar.Calendar
-	framework *finding.Framework
-	file      organisation.File // of the district
-	org       *organisation.Timeline
-	c         *casefile.Case
-	entries   []casefile.Entry
-	followed  map[string][]casefile.Entry // the journals of earlier cases, by id
-	now       time.Time                   // of the last command
-	buf       casefile.Decision
+	t            testing.TB
+	machine      *procedure.Machine
+	calendar     *calendar.Calendar // in force
+	calendars    map[string]*calendar.Calendar
+	indicatorSet *finding.IndicatorSet
+	file         organisation.File // of the district
+	org          *organisation.Timeline
+	c            *casefile.Case
+	entries      []journal.Entry
+	followed     map[string][]journal.Entry // the journals of earlier cases, by id
+	now          time.Time                  // of the last command
+	buf          decider.Decision
 }
 
 func (w *world) Calendar(version string) *calendar.Calendar { return w.calendars[version] }
 func (w *world) CalendarAt(time.Time) *calendar.Calendar    { return w.calendar }
-func (w *world) Framework(int64) *finding.Framework         { return w.framework }
+func (w *world) IndicatorSet(int64) *finding.IndicatorSet   { return w.indicatorSet }
 
 func (w *world) Organisation() *organisation.Timeline { return w.org }
 
@@ -60,20 +62,20 @@ func (w *world) historyNow() *history.History {
 }
 
 // load is a [history.Loader] of the earlier cases.
-func (w *world) load(cases []casefile.CaseRef) (journals []history.Journal, err error) {
+func (w *world) load(cases []journal.CaseRef) (journals []history.Journal, err error) {
 	for _, ref := range cases {
-		journals = append(journals, history.Journal{Entries: w.followed[ref.Case], Register: w, Machine: w.machine})
+		journals = append(journals, history.Journal{Entries: w.followed[ref.Case], ConfigLog: w, Machine: w.machine})
 	}
 	return journals, nil
 }
 
 // surveyUntil returns the finished survey of the case for a period that ends at a time.
-func (w *world) surveyUntil(register finding.Register, end string) *finding.Survey {
+func (w *world) surveyUntil(configLog finding.ConfigLog, end string) *finding.Survey {
 	w.t.Helper()
 	survey := &finding.Survey{
-		Register: register,
-		Machine:  func(*casefile.Entry) (*procedure.Machine, error) { return w.machine, nil },
-		To:       at(end),
+		ConfigLog: configLog,
+		Machine:   func(*journal.Entry) (*procedure.Machine, error) { return w.machine, nil },
+		To:        at(end),
 	}
 	for i := range w.entries {
 		if err := survey.Add(w.c.ID, &w.entries[i]); err != nil {
@@ -135,22 +137,22 @@ func lookup(name string) ([]byte, error) {
 
 // newWorld reads a procedure and binds each of its roles to a unit of that name
 // with two officers, "role" and "role2".
-func newWorld(t testing.TB, name string, framework string) *world {
+func newWorld(t testing.TB, name string, indicatorSet string) *world {
 	t.Helper()
 	text, err := lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &world{t: t, followed: map[string][]casefile.Entry{}}
-	var faults source.Faults
-	if w.machine, _, faults = source.Procedure(name+".yaml", text, lookup); w.machine == nil {
-		t.Fatal(faults.Err())
+	w := &world{t: t, followed: map[string][]journal.Entry{}}
+	var diags source.Diagnostics
+	if w.machine, _, diags = source.Procedure(name+".yaml", text, lookup); w.machine == nil {
+		t.Fatal(diags.Err())
 	}
 	if w.calendar, err = procedures.Calendar("vietnam"); err != nil {
 		t.Fatal(err)
 	}
 	w.calendars = map[string]*calendar.Calendar{w.calendar.Version(): w.calendar}
-	if w.framework, err = shipped.Read("framework.yaml", []byte(framework)); err != nil {
+	if w.indicatorSet, err = shipped.Read("framework.yaml", []byte(indicatorSet)); err != nil {
 		t.Fatal(err)
 	}
 	w.file.District = "d1"
@@ -215,12 +217,12 @@ func (w *world) do(line string) {
 
 // command parses "officer event", followed by documents and key=value pairs. It returns
 // nil for an empty line.
-func (w *world) command(line string) *casefile.Command {
+func (w *world) command(line string) *decider.Command {
 	words := strings.Fields(line)
 	if len(words) == 0 {
 		return nil
 	}
-	cmd := &casefile.Command{ID: "x", Actor: words[0], Event: words[1], Inputs: []casefile.Input{}}
+	cmd := &decider.Command{ID: "x", Actor: words[0], Event: words[1], Inputs: []journal.Input{}}
 	for _, word := range words[2:] {
 		switch key, value, _ := strings.Cut(word, "="); {
 		case key == "unit":
@@ -232,26 +234,26 @@ func (w *world) command(line string) *casefile.Command {
 		case key == "stated":
 			cmd.Stated = at(strings.ReplaceAll(value, "_", " "))
 		case key == "reason":
-			cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: key, Commitment: casefile.Commitment{1}})
+			cmd.Inputs = append(cmd.Inputs, journal.Input{Name: key, Commitment: journal.Commitment{1}})
 		case key == "lacks":
 			cmd.Lacks = strings.Split(value, ",")
 		case w.machine.Field(key) != nil:
-			g := casefile.Input{Name: key, Text: value}
+			g := journal.Input{Name: key, Text: value}
 			if w.machine.Field(key).Personal {
-				g.Commitment = casefile.Commitment{3}
+				g.Commitment = journal.Commitment{3}
 			}
 			cmd.Inputs = append(cmd.Inputs, g)
 		default:
-			cmd.Documents = append(cmd.Documents, casefile.Document{Name: key, Commitment: casefile.Commitment{2}})
+			cmd.Documents = append(cmd.Documents, journal.Document{Name: key, Commitment: journal.Commitment{2}})
 		}
 	}
 	return cmd
 }
 
 // execute decides a command and keeps the entries. The error is a refusal.
-func (w *world) execute(cmd *casefile.Command, now time.Time) error {
+func (w *world) execute(cmd *decider.Command, now time.Time) error {
 	w.t.Helper()
-	refused := casefile.Decide(w.machine, w.calendar, w.org, w.c, cmd, now, &w.buf)
+	refused := decider.Decide(w.machine, w.calendar, w.org, w.c, cmd, now, &w.buf)
 	w.keep(now)
 	return refused
 }
@@ -260,7 +262,7 @@ func (w *world) execute(cmd *casefile.Command, now time.Time) error {
 func (w *world) keep(now time.Time) {
 	w.t.Helper()
 	for i := range w.buf.Entries {
-		_, e, err := casefile.DecodeEntry(casefile.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))
+		_, e, err := journal.DecodeEntry(journal.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))
 		if err != nil {
 			w.t.Fatal(err)
 		}
@@ -292,7 +294,7 @@ func (w *world) wantFindings(id string, want ...string) {
 			continue
 		}
 		when := f.At.In(time.FixedZone("", 7*3600)).Format("02/01/2006 15:04")
-		got = append(got, strings.Join([]string{cites(f.Cites), when, f.Lost.Truncate(time.Minute).String()}, " "))
+		got = append(got, strings.Join([]string{evidence(f.Evidence), when, f.Lost.Truncate(time.Minute).String()}, " "))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		w.t.Errorf("%s findings (-want +got):\n%s", id, diff)
@@ -355,7 +357,7 @@ func (w *world) recompute(now time.Time) {
 	if w.org, err = w.org.With(w.org.Latest().Position()+1, now.Add(-calendar.Tick), calendar.Vietnam.Zone(), nil); err != nil {
 		w.t.Fatal(err)
 	}
-	if err := casefile.DecideIn(w.machine, w, w.org, w.c, nil, now, &w.buf); err != nil {
+	if err := decider.DecideIn(w.machine, w, w.org, w.c, nil, now, &w.buf); err != nil {
 		w.t.Fatal(err)
 	}
 	w.keep(now)
@@ -377,7 +379,7 @@ func (w *world) follow() {
 	w.entries = nil
 }
 
-func cites(seqs []int64) string {
+func evidence(seqs []int64) string {
 	return strings.Trim(strings.ReplaceAll(fmt.Sprint(seqs), " ", ","), "[]")
 }
 

@@ -33,14 +33,14 @@ func Sanitise(s string) string {
 	}, s)
 }
 
-// Say formats a message in the printer's language.
-func (p *Printer) Say(msg Msg, args ...any) string { return msg.In(p.Lang, args...) }
+// Tr formats a message in the printer's language.
+func (p *Printer) Tr(msg Msg, args ...any) string { return msg.In(p.Lang, args...) }
 
 // Line writes a formatted line.
 func (p *Printer) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
 
 // Cases formats a number of cases.
-func (p *Printer) Cases(n int) string { return p.Say("%d {case|cases}", n) }
+func (p *Printer) Cases(n int) string { return p.Tr("%d {case|cases}", n) }
 
 // Version names a version of a procedure, as in "version 2".
-func (p *Printer) Version(n int) string { return fmt.Sprint(p.Say("version "), n) }
+func (p *Printer) Version(n int) string { return fmt.Sprint(p.Tr("version "), n) }

@@ -171,7 +171,7 @@ func usesInTemplate(t *testing.T, name, source string) []use {
 	var uses []use
 	visit := func(command *parse.CommandNode, isPiped bool) {
 		function := command.Args[0].String()
-		if function != "say" && function != "sayVI" {
+		if function != "tr" && function != "trVI" {
 			return
 		}
 		line := 1 + strings.Count(source[:command.Pos], "\n")

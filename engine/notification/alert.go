@@ -10,9 +10,9 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -88,7 +88,7 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 // stored. A person without a post, or whom no sender reaches, gets no alert. A new district has no earlier staff to
 // warn, and one that has merged into another leaves the alerts to its successor.
 func (nf *notifier) alertsOfNames(
-	ctx context.Context, state *register.State, names []store.Item, by string, now time.Time,
+	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 ) ([]store.Item, error) {
 	isNewDistrict := state.Position == 0
 	if isNewDistrict || state.Timeline.Latest().ContinuedBy() != "" {
@@ -162,7 +162,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil {
 		return err
 	}
-	ofErasure, err := nf.alertsOfNames(ctx, sending.district.Register, []store.Item{kv.Name.Deletion(officer)}, by, now)
+	ofErasure, err := nf.alertsOfNames(ctx, sending.district.ConfigLog, []store.Item{kv.Name.Deletion(officer)}, by, now)
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 				return err
 			}
 		}
-		if !isDone && by != register.CommandLine {
+		if !isDone && by != configlog.CommandLine {
 			return errs.New(errs.ErrUnavailable, "this officer still has a post and must be warned first, but no notification can be sent at present").
 				WithHint("try again later, or ask the server's operator")
 		}
@@ -188,12 +188,12 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 // and about powers that by has gained. It does not judge the change, because an administrator may give any post.
 // Changes by the operator cause no alert: the alerts guard against an administrator's misuse of their login, and the
 // operator can write to the database anyway.
-func (nf *notifier) alertOfPowers(ctx context.Context, before, after *register.State, by string) error {
+func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.State, by string) error {
 	// If both views are the same, the records have not touched the organisation. A new district has no earlier staff
 	// to warn, and one that has merged into another leaves the alerts to its successor.
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
 	isNewDistrict := before.Position == 0
-	if by == register.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
+	if by == configlog.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
 		return nil
 	}
 
@@ -324,7 +324,7 @@ func (r *round) describeAlert(a alert, lang i18n.Lang) loginNotification {
 		at:    a.At,
 		zone:  r.district.Calendar().Zone(),
 	}
-	if a.By == register.CommandLine {
+	if a.By == configlog.CommandLine {
 		about.by = i18n.T("the operator").In(lang)
 	}
 

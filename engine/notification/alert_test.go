@@ -43,8 +43,8 @@ func TestAnOfficerIsToldOfAChangeToTheirLogin(t *testing.T) {
 	c.Load(moved)
 	c.expect(time.Second, "")
 	c.IsDown = false
-	if told := c.expect(time.Minute, "chi:account")[0]; told.To.Email != "chi@ward.example" {
-		t.Errorf("it went to %s", told.To.Email)
+	if notified := c.expect(time.Minute, "chi:account")[0]; notified.To.Email != "chi@ward.example" {
+		t.Errorf("it went to %s", notified.To.Email)
 	}
 	c.Load(strings.Replace(moved, "email: an@", "login: other, email: an@", 1))
 	c.expect(time.Second, "an:account")
@@ -78,13 +78,13 @@ func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
 		Must(t, err)
 		return c.expect(time.Second, want)
 	}
-	told := change("procedures:", `leave: [{officer: chi, from: "2026-01-05", to: "2026-12-30", substitute: binh}]`+"\nprocedures:", "chi:account")
-	wantWords(t, told[0], "Lê Bình được làm việc và ký thay bạn", "30/12/2026")
+	notified := change("procedures:", `leave: [{officer: chi, from: "2026-01-05", to: "2026-12-30", substitute: binh}]`+"\nprocedures:", "chi:account")
+	wantWords(t, notified[0], "Lê Bình được làm việc và ký thay bạn", "30/12/2026")
 	change("2026-12-30", "2026-12-29", "")
 	change("2026-12-29", "2026-12-31", "chi:account")
 	change("an@ward.example, roles: [desk", "an@ward.example, roles: [desk, auditor", "") // for somebody else
-	told = change("roles: [boss]}", "roles: [boss]}, binh: [boss]", "chi:account")
-	wantWords(t, told[0], "tự giao thêm quyền", "Văn phòng", "Lê Bình")
+	notified = change("roles: [boss]}", "roles: [boss]}, binh: [boss]", "chi:account")
+	wantWords(t, notified[0], "tự giao thêm quyền", "Văn phòng", "Lê Bình")
 	change("head: an", "head: binh", "an:account")
 	change("desk, administrator", "desk, administrator, auditor", "chi:account") // in the unit that he now heads
 }

@@ -97,11 +97,11 @@ func TestAWithdrawnResultIsCorrected(t *testing.T) {
 
 func TestOnlyWhoWasToldHearsOfAVoid(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
-	told, untold := c.OpenWithContact(citizen), c.OpenWithContact("other@home.example")
-	c.Act(told, "request", "an")
+	notified, unnotified := c.OpenWithContact(citizen), c.OpenWithContact("other@home.example")
+	c.Act(notified, "request", "an")
 	c.expect(10*time.Minute, "applicant:supplement")
-	c.correct(told, engine.Void, "an")
-	c.correct(untold, engine.Void, "an")
+	c.correct(notified, engine.Void, "an")
+	c.correct(unnotified, engine.Void, "an")
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "không phải là từ chối")
 }
 
@@ -152,8 +152,8 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	}
 
 	c.correct(id, engine.Correct, "an", "phone", "mai@home.example")
-	if told := c.expect(10*time.Minute, "applicant:supplement")[0]; told.To.Email != "mai@home.example" || c.alert("notification_rejected").What != "" {
-		t.Errorf("it went to %s, and the alert is %+v", told.To.Email, c.alert("notification_rejected"))
+	if notified := c.expect(10*time.Minute, "applicant:supplement")[0]; notified.To.Email != "mai@home.example" || c.alert("notification_rejected").What != "" {
+		t.Errorf("it went to %s, and the alert is %+v", notified.To.Email, c.alert("notification_rejected"))
 	}
 
 	// An address that was accepted may be a stranger's.
@@ -177,7 +177,7 @@ func TestAnOfficersRejectedAddressIsNotTriedEachDay(t *testing.T) {
 	if a := c.alert("notification_rejected"); c.Rejected != 1 || !strings.Contains(a.Cause.EN, "binh") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
-	Must(t, admin.For(c.Client).ForgetOfficer(t.Context(), "binh"))
+	Must(t, admin.For(c.Client).EraseOfficer(t.Context(), "binh"))
 	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(ItemsText(items), "nobody@") {
 		t.Errorf("the address is left: %v", err)
 	}
@@ -236,19 +236,19 @@ func TestAServingOfficerIsWarnedBeforeBeingForgotten(t *testing.T) {
 	c.IsDown = true
 	c.Load(strings.NewReplacer("binh@ward", "binh@town", "chi@ward", "chi@town").Replace(file))
 	administrator := admin.For(c.AsOfficer("ward", "an"))
-	if err := administrator.ForgetOfficer(ctx, "binh"); !errors.Is(err, errs.ErrUnavailable) {
+	if err := administrator.EraseOfficer(ctx, "binh"); !errors.Is(err, errs.ErrUnavailable) {
 		t.Errorf("an administrator has silenced an alert: %v", err)
 	}
-	Must(t, admin.For(c.Client).ForgetOfficer(ctx, "chi"))
+	Must(t, admin.For(c.Client).EraseOfficer(ctx, "chi"))
 	c.IsDown = false
 	c.expect(time.Minute, "binh:account")
-	Must(t, administrator.ForgetOfficer(ctx, "binh"))
+	Must(t, administrator.EraseOfficer(ctx, "binh"))
 	items, err := c.Store.Items(ctx, "", "")
 	if text := ItemsText(items); err != nil || strings.Contains(text, "binh@") || strings.Contains(text, "chi@") {
 		t.Errorf("an address is left in %s, %v", text, err)
 	}
-	if told := c.expect(time.Minute, "binh:account")[0]; told.To.Email != "binh@town.example" {
-		t.Errorf("it went to %s", told.To.Email)
+	if notified := c.expect(time.Minute, "binh:account")[0]; notified.To.Email != "binh@town.example" {
+		t.Errorf("it went to %s", notified.To.Email)
 	}
 }
 
@@ -366,12 +366,12 @@ func withoutSender(t *testing.T, s store.Store) *notifyingCity {
 
 func TestTheApprovalCountsTheNotificationsThatWereWaiting(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
-	told, parked, unread := c.OpenWithContact(citizen), c.OpenWithContact(citizen), c.OpenWithContact(citizen)
+	notified, parked, unread := c.OpenWithContact(citizen), c.OpenWithContact(citizen), c.OpenWithContact(citizen)
 	grant := func(id string) {
 		c.Act(id, "pass", "an")
 		c.Act(id, "grant", "chi")
 	}
-	grant(told)
+	grant(notified)
 	c.expect(10*time.Minute, "applicant:result")
 	grant(parked)
 	c.expect(time.Minute, "")
@@ -423,10 +423,10 @@ func TestAnApplicantIsToldWhatAChildAsksFor(t *testing.T) {
 	police, children := c.AtPolice(), c.Row("ward", id).Children
 	police.Act(children[0].ID, "request", "dung")
 	c.expect(time.Minute, "")
-	told := c.expect(15*time.Minute, "applicant:supplement")[0]
-	wantWords(t, told, "ward-260302-0001 ", "Bản vẽ", "12/03", "lookup?number=ward-260302-0001\n")
-	if told.To.Email != citizen || strings.Contains(told.Text, "0001.") {
-		t.Errorf("notification = %+v, want it sent to %s without the child's number", told, citizen)
+	notified := c.expect(15*time.Minute, "applicant:supplement")[0]
+	wantWords(t, notified, "ward-260302-0001 ", "Bản vẽ", "12/03", "lookup?number=ward-260302-0001\n")
+	if notified.To.Email != citizen || strings.Contains(notified.Text, "0001.") {
+		t.Errorf("notification = %+v, want it sent to %s without the child's number", notified, citizen)
 	}
 	c.wantOnCase(id, "was sent a notification")
 
@@ -434,7 +434,7 @@ func TestAnApplicantIsToldWhatAChildAsksFor(t *testing.T) {
 	police.Act(children[1].ID, "request", "dung")
 	c.expect(15*time.Minute, "")
 	police.Act(children[0].ID, "supplied", "dung")
-	if next := c.expect(15*time.Minute, "applicant:supplement")[0]; next.ID == told.ID {
+	if next := c.expect(15*time.Minute, "applicant:supplement")[0]; next.ID == notified.ID {
 		t.Error("the second request has the id of the first")
 	}
 	police.Act(children[1].ID, "supplied", "dung")

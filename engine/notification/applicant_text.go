@@ -3,7 +3,7 @@ package notification
 import (
 	"net/url"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/view"
@@ -14,7 +14,7 @@ import (
 // address of the pages, without a final slash; "" leaves links out.
 func (a *applicant) message(site string) outbound.Notification {
 	body := &i18n.Printer{Lang: a.Lang}
-	body.Line("%s", body.Say(`Dear applicant,
+	body.Line("%s", body.Tr(`Dear applicant,
 
 About your case %s (%s):
 `, a.firstNumber, a.Machine.Title))
@@ -23,15 +23,15 @@ About your case %s (%s):
 	// TopicStatus if they were told that the case was voided, or if a restore may have lost what they were told.
 	switch a.owed.replaces {
 	case view.TopicResult:
-		body.Line("%s", body.Say("Our earlier message about the result is withdrawn. We apologise."))
+		body.Line("%s", body.Tr("Our earlier message about the result is withdrawn. We apologise."))
 	case view.TopicStatus:
-		body.Line("%s", body.Say("This message replaces any earlier one about the case."))
+		body.Line("%s", body.Tr("This message replaces any earlier one about the case."))
 	}
 
 	// The sender's message names no receiver, and may have yielded to this one.
-	isReceiversFirst := a.File.CameByTransfer() && a.told.Topic == ""
+	isReceiversFirst := a.File.CameByTransfer() && a.notified.Topic == ""
 	if isReceiversFirst && !a.File.IsTransferred() {
-		body.Line("%s", body.Say("Your application was transferred to %s.", a.Summary().DistrictTitle))
+		body.Line("%s", body.Tr("Your application was transferred to %s.", a.Summary().DistrictTitle))
 	}
 
 	body.Line("%s", a.Message())
@@ -40,14 +40,14 @@ About your case %s (%s):
 		a.writeMissing(body, site)
 	// PromisedBefore is the date on the latest receipt. It is nil if that is the promised date, or no receipt had one.
 	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil:
-		body.Line("%s", body.Say("This replaces the date on your receipt (%s).", a.DueInWords(*a.progress.PromisedBefore)))
+		body.Line("%s", body.Tr("This replaces the date on your receipt (%s).", a.DueInWords(*a.progress.PromisedBefore)))
 	}
 	a.writeContact(body, site)
 
-	subject := body.Say("Case ") + a.firstNumber + " " + a.summary(body)
+	subject := body.Tr("Case ") + a.firstNumber + " " + a.summary(body)
 	// An applicant who believes that there is a result may come to collect it, so the subject itself warns them.
 	if a.owed.replaces == view.TopicResult {
-		subject += body.Say(" (correction)")
+		subject += body.Tr(" (correction)")
 	}
 	return outbound.Notification{
 		ReplyTo:  a.progress.Desk.Email,
@@ -63,27 +63,27 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	topic := a.owed.topic
 	switch {
 	case a.progress.IsVoided: // it has no status, date or result to report, whatever the topic
-		return p.Say("was entered in error, and is cancelled")
+		return p.Tr("was entered in error, and is cancelled")
 	case topic == view.TopicStatus:
-		return p.Say("is being processed")
+		return p.Tr("is being processed")
 
 	case topic == view.TopicSupplement && a.status.Due.IsZero(): // the wait for the applicant has no due date
 		return a.need(p)
 	case topic == view.TopicSupplement:
-		return a.need(p) + p.Say(" by ") + a.DueInWords(a.status.Due)
+		return a.need(p) + p.Tr(" by ") + a.DueInWords(a.status.Due)
 
 	// Only a case that has a promised date gets this topic. PromisedBefore is nil if no receipt had a date, or if the
 	// latest has this one.
 	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
-		return p.Say("has a date for its result: ") + a.DueInWords(*a.progress.Promised)
+		return p.Tr("has a date for its result: ") + a.DueInWords(*a.progress.Promised)
 	case topic == view.TopicNewDate:
-		return p.Say("has a new date: ") + a.DueInWords(*a.progress.Promised)
+		return p.Tr("has a new date: ") + a.DueInWords(*a.progress.Promised)
 
 	// The topic that remains is TopicResult: the case has ended, or its result awaits collection.
 	case a.File.Ended():
-		return p.Say("is closed: ") + a.Summary().StateTitle
+		return p.Tr("is closed: ") + a.Summary().StateTitle
 	default:
-		return p.Say("has a result for you")
+		return p.Tr("has a result for you")
 	}
 }
 
@@ -92,11 +92,11 @@ func (a *applicant) need(p *i18n.Printer) string {
 	waiting := a.FirstWaiting()
 	switch {
 	case waiting.Machine.State(waiting.File.State).IsPayment():
-		return p.Say("needs a payment")
+		return p.Tr("needs a payment")
 	case asksForDocuments(waiting.History.Entries[a.status.Seq-1].Entry):
-		return p.Say("needs more documents")
+		return p.Tr("needs more documents")
 	default:
-		return p.Say("needs your response")
+		return p.Tr("needs your response")
 	}
 }
 
@@ -111,8 +111,8 @@ func (a *applicant) writeMissing(body *i18n.Printer, site string) {
 	}
 
 	// They are sent through the page that writeContact links to, and without a site there is no link.
-	if site != "" && casefile.SupplyMove(waiting.Machine, waiting.File) != nil {
-		body.Line("%s", body.Say("You can send photos on the page below, or bring the documents to the desk."))
+	if site != "" && decider.SupplyTransition(waiting.Machine, waiting.File) != nil {
+		body.Line("%s", body.Tr("You can send photos on the page below, or bring the documents to the desk."))
 	}
 }
 
@@ -121,9 +121,9 @@ func (a *applicant) writeMissing(body *i18n.Printer, site string) {
 func (a *applicant) writeContact(body *i18n.Printer, site string) {
 	if site != "" {
 		number := url.QueryEscape(a.firstNumber)
-		body.Line("%s", body.Say("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s", site, number))
+		body.Line("%s", body.Tr("\nFor the details, enter the eight-letter code from your slip at:\n%s/lookup?number=%s", site, number))
 	} else {
-		body.Line("\n%s", body.Say("For the details, please ask the desk below."))
+		body.Line("\n%s", body.Tr("For the details, please ask the desk below."))
 	}
 
 	desk := a.progress.Desk
@@ -132,9 +132,9 @@ func (a *applicant) writeContact(body *i18n.Printer, site string) {
 		body.Line("%s", desk.Address)
 	}
 	if desk.Phone != "" {
-		body.Line("%s", body.Say("Telephone: ")+desk.Phone)
+		body.Line("%s", body.Tr("Telephone: ")+desk.Phone)
 	}
 	if desk.Email != "" {
-		body.Line("%s", body.Say("E-mail: %s", desk.Email))
+		body.Line("%s", body.Tr("E-mail: %s", desk.Email))
 	}
 }

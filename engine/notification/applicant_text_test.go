@@ -110,7 +110,7 @@ states:
     waits_for: applicant
     task: payment
     within: 10 days
-    moves:
+    transitions:
       paid: {title: Đã nộp | Paid, by: [program, desk], to: sign}
 `).Replace(ProcedureTexts["permit"])
 
@@ -136,7 +136,7 @@ states:
     duty: Theo dõi | Follow up
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       undertaken: {title: Đã cam đoan | Undertaken, to: sign}
 `).Replace(ProcedureTexts["permit"])
 
@@ -172,7 +172,7 @@ states:
     waits_for: applicant
     task: payment
     within: 10 days
-    moves:
+    transitions:
       paid: {title: Đã nộp | Paid, by: [program, desk], to: collect}
 `).Replace(ProcedureTexts["permit"])
 

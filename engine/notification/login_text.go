@@ -30,25 +30,25 @@ type loginNotification struct {
 // it is about a slip that resets the password. The caller fills in the id and the recipient.
 func (n loginNotification) notification(lang i18n.Lang) outbound.Notification {
 	p := &i18n.Printer{Lang: lang}
-	subject := p.Say("A slip to reset your password was issued")
-	detail := p.Say("Whoever has that slip can set a new password and act in your name.")
+	subject := p.Tr("A slip to reset your password was issued")
+	detail := p.Tr("Whoever has that slip can set a new password and act in your name.")
 	switch {
 	case n.substitute != "":
-		subject = p.Say("A substitute was named for you")
-		detail = p.Say("You are recorded as away from %s to %s. In that time %s may act and sign for you.",
+		subject = p.Tr("A substitute was named for you")
+		detail = p.Tr("You are recorded as away from %s to %s. In that time %s may act and sign for you.",
 			n.zone.FormatDate(n.from), n.zone.FormatDate(n.to), n.substitute)
 	case len(n.units) > 0:
-		subject = p.Say("An administrator gave themselves more power")
-		detail = p.Say("They have a new role, or the powers of a head, in: %s. The history of changes has the details.",
+		subject = p.Tr("An administrator gave themselves more power")
+		detail = p.Tr("They have a new role, or the powers of a head, in: %s. The history of changes has the details.",
 			strings.Join(n.units, "; "))
 	case n.login != "":
-		subject = p.Say("Your login or e-mail address was changed")
-		detail = p.Say("This goes to the address that you had before. Your login then: ") + n.login + "."
+		subject = p.Tr("Your login or e-mail address was changed")
+		detail = p.Tr("This goes to the address that you had before. Your login then: ") + n.login + "."
 	}
 
-	p.Line("%s", p.Say("Hello %s,\n", n.name))
-	p.Line("%s", p.Say("%s at %s. Done by: %s.\n%s\n", subject, view.FormatTime(n.at, n.zone), n.by, detail))
-	p.Line("%s", p.Say("If you did not ask for this, tell a leader or another administrator at once."))
+	p.Line("%s", p.Tr("Hello %s,\n", n.name))
+	p.Line("%s", p.Tr("%s at %s. Done by: %s.\n%s\n", subject, view.FormatTime(n.at, n.zone), n.by, detail))
+	p.Line("%s", p.Tr("If you did not ask for this, tell a leader or another administrator at once."))
 	return outbound.Notification{
 		Topics: []view.Topic{view.TopicLogin}, Language: lang, Subject: subject, Text: p.String(),
 	}

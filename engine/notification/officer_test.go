@@ -78,7 +78,7 @@ func TestALateStepSaysIfItHadNoTimeLeft(t *testing.T) {
 		t.Helper()
 		detail, err := c.Client.InLanguage(i18n.VI).Case(t.Context(), id)
 		Must(t, err)
-		expiry := detail.Journal[len(detail.Journal)-1].Message
+		expiry := detail.History[len(detail.History)-1].Message
 		if strings.Contains(detail.LateStepNote, note) != want || strings.Contains(expiry, note) != want {
 			t.Errorf("the case says %q and its last entry %q; want the note: %t", detail.LateStepNote, expiry, want)
 		}
@@ -103,8 +103,8 @@ func TestOfficerIsToldWhenASupplementArrives(t *testing.T) {
 			c.expect(time.Hour, "")
 
 			c.Act(id, "supplied", supplier)
-			for _, told := range c.expect(0, want) {
-				wantWords(t, told, "1 hồ sơ quay lại", "Không còn chờ người nộp")
+			for _, notified := range c.expect(0, want) {
+				wantWords(t, notified, "1 hồ sơ quay lại", "Không còn chờ người nộp")
 			}
 			c.expect(time.Hour, "")
 		})
@@ -113,8 +113,8 @@ func TestOfficerIsToldWhenASupplementArrives(t *testing.T) {
 
 // The documents come with a move that stays in the wait, so the engine itself records that the wait is over.
 func TestDeskIsToldWhenTheLastDocumentArrives(t *testing.T) {
-	told := map[string]string{engine.ActorApplicant: "an:returned binh:returned", "an": "binh:returned"}
-	for supplier, want := range told {
+	notified := map[string]string{engine.ActorApplicant: "an:returned binh:returned", "an": "binh:returned"}
+	for supplier, want := range notified {
 		t.Run("brought by "+supplier, func(t *testing.T) {
 			withBring := Replaced(WithSupplement.Replace(ProcedureTexts["permit"]),
 				"      supplied:", "      bring: {title: Bring, by: [applicant, desk], needs: [plan]}\n      supplied:")

@@ -29,7 +29,7 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Engine: core.Unwrap(e), public: e, plugin: p.config}
 	senders := plugin.Senders{HasMail: p.config.Mail != nil, HasGateway: p.config.Gateway != nil}
 	// These hooks only answer queries, so an engine without a sender has them too.
-	nf.AddHooks(plugin.Hooks{Told: nf.applicantNotification, Resends: nf.resends, Senders: senders})
+	nf.AddHooks(plugin.Hooks{NotificationStatus: nf.applicantNotification, Resends: nf.resends, Senders: senders})
 	if !p.config.hasSender() {
 		return nil
 	}
@@ -44,12 +44,12 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf.roundSlots = make(chan struct{}, maxRounds)
 	nf.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.runRounds, MaxCalls: maxRounds})
 	nf.AddHooks(plugin.Hooks{
-		Appended:   nf.alertOfPowers,
-		Renaming:   nf.alertsOfNames,
-		Reset:      nf.alertOfReset,
-		Forgetting: nf.alertOfErasure,
-		Alerts:     nf.outages,
-		Wake:       func(district string) { nf.rounds.Delete(district) },
+		Appended:           nf.alertOfPowers,
+		Renaming:           nf.alertsOfNames,
+		Reset:              nf.alertOfReset,
+		BeforeEraseOfficer: nf.alertOfErasure,
+		Alerts:             nf.outages,
+		Wake:               func(district string) { nf.rounds.Delete(district) },
 	})
 
 	// A virtual clock need not stop at each timer for these: a notification says only what is true when it is sent.

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -58,7 +59,7 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		return status{Topic: view.TopicStatus, Due: deref(progress.Promised)}
 	}
 
-	supplement := status{Topic: view.TopicSupplement, Seq: request, Due: waiting.File.Visit.Due}
+	supplement := status{Topic: view.TopicSupplement, Seq: request, Due: waiting.File.StepTimer.Due}
 	if waiting != d {
 		supplement.Part = waiting.File.ID
 	}
@@ -87,7 +88,7 @@ func awaitedRequest(d *presenter.Case) int64 {
 			return e.Seq
 		case e.Kind.ChangesState() && d.Machine.State(d.File.State).IsPayment():
 			return e.Seq
-		case e.Kind.ChangesState() && slices.Contains(e.Issued, procedure.Notice) && d.History.Settled.IsZero():
+		case e.Kind.ChangesState() && slices.Contains(e.Issued, procedure.Notice) && d.History.Resolved.IsZero():
 			return e.Seq
 		case e.Kind.ChangesState():
 			return 0
@@ -96,7 +97,7 @@ func awaitedRequest(d *presenter.Case) int64 {
 	return 0
 }
 
-func asksForDocuments(e *casefile.Entry) bool {
+func asksForDocuments(e *journal.Entry) bool {
 	return len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
@@ -104,16 +105,16 @@ func asksForDocuments(e *casefile.Entry) bool {
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
 // follows reports whether somebody who was told the status told needs no message about s.
-func (s status) follows(told status, d *presenter.Case, progress *presenter.Progress) bool {
-	hasNoNewDate := s.Due.Equal(told.Due) || s.Due.IsZero()
-	if s.isInProgress() && told.isInProgress() { // a date is worth telling only if the applicant can rely on it
+func (s status) follows(notified status, d *presenter.Case, progress *presenter.Progress) bool {
+	hasNoNewDate := s.Due.Equal(notified.Due) || s.Due.IsZero()
+	if s.isInProgress() && notified.isInProgress() { // a date is worth telling only if the applicant can rely on it
 		return hasNoNewDate || !isDateReliable(progress)
 	}
 
-	isCollected := told.Ending == "" && s.isCollected(d)
-	isSameEntry := s.Seq == told.Seq && s.Part == told.Part
-	hasNoNewEnding := s.Ending == told.Ending || isCollected
-	return s.Topic == told.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate
+	isCollected := notified.Ending == "" && s.isCollected(d)
+	isSameEntry := s.Seq == notified.Seq && s.Part == notified.Part
+	hasNoNewEnding := s.Ending == notified.Ending || isCollected
+	return s.Topic == notified.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate
 }
 
 // isDateReliable reports whether an applicant can rely on the promised date: the case is not late, and does not wait
@@ -141,7 +142,7 @@ func (s status) isCollected(d *presenter.Case) bool {
 
 // hasEndedBefore reports whether a case has ended, and did so before a time.
 func hasEndedBefore(d *presenter.Case, at time.Time) bool {
-	endsLater := func(e casefile.Entry) bool { return e.Outcome != "" && !e.At.Before(at) }
+	endsLater := func(e journal.Entry) bool { return e.Outcome != "" && !e.At.Before(at) }
 	return d.File.Ended() && !slices.ContainsFunc(d.Entries, endsLater)
 }
 
@@ -184,7 +185,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	}
 
 	// If nothing has been sent to the current address, the recorded status does not count.
-	told := i.Status
+	notified := i.Status
 	if i.Topic == "" || !isSameContact(presented, i.Contact) {
 		// At this address there is no earlier message to correct, and such an ending asks nothing of the applicant.
 		if current.isNotWorthTelling(presented) {
@@ -193,7 +194,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 
 		// The status is sent to a corrected address, which may have missed messages, and when it asks for documents or
 		// gives a result. So is that of a replacement, whose applicant may know only the number of the voided case.
-		isReplacement := !presented.File.Predecessor.Receipt.IsZero()
+		isReplacement := !presented.File.Predecessor.ReceivedAt.IsZero()
 		isNewAddress := i.Topic != ""
 		if isNewAddress || !current.isInProgress() || isReplacement {
 			return owed
@@ -204,25 +205,25 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		if !hasReceipt {
 			return difference{}
 		}
-		told = onReceipt
+		notified = onReceipt
 	}
 
 	// The result is the same if they were told that it was ready, with no ending yet, and no later entry has decided
 	// the case anew. If a part asks for documents, Seq is an entry of that part's journal, and may equal told.Seq by
 	// chance. If a ready case asks for a fee, Seq is that request, and the decision has to be looked up.
-	isSameEntry := told.Seq == current.Seq && current.Part == ""
-	isStillReady := progress.IsReady && told.Seq == lastDecision(presented)
-	isSameResult := told.Ending == "" && (isSameEntry || isStillReady)
+	isSameEntry := notified.Seq == current.Seq && current.Part == ""
+	isStillReady := progress.IsReady && notified.Seq == lastDecision(presented)
+	isSameResult := notified.Ending == "" && (isSameEntry || isStillReady)
 	switch {
-	case current.follows(told, presented, progress):
+	case current.follows(notified, presented, progress):
 		return difference{}
-	case told.Topic == view.TopicResult && isSameResult:
+	case notified.Topic == view.TopicResult && isSameResult:
 		// What they were told was true, so it is not replaced, as when the result is not collected, or a fee is due.
-	case told.Topic == view.TopicResult: // the result or the ending of which they were told no longer holds
+	case notified.Topic == view.TopicResult: // the result or the ending of which they were told no longer holds
 		owed.replaces = view.TopicResult
-	case told.Ending != "": // they were told that the case was voided or transferred
+	case notified.Ending != "": // they were told that the case was voided or transferred
 		owed.replaces = view.TopicStatus
-	case told.isInProgress() && current.isInProgress(): // follows was false, so the date is new to them
+	case notified.isInProgress() && current.isInProgress(): // follows was false, so the date is new to them
 		owed.topic = view.TopicNewDate
 	}
 	return owed
@@ -231,7 +232,7 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 // mayBeLostInRestore reports whether the applicant may have been told something that is not recorded: the case was
 // open when the database was last restored, and nothing has been sent since.
 func (i *informed) mayBeLostInRestore(d *presenter.Case) bool {
-	restoredAt := d.Register.LastRestore().At
+	restoredAt := d.ConfigLog.LastRestore().At
 	wasOpen := d.Entries[0].At.Before(restoredAt) && !hasEndedBefore(d, restoredAt)
 	return wasOpen && i.At.Before(restoredAt) && contactOf(d.File) != "" && !d.Machine.Confidential
 }
@@ -256,8 +257,8 @@ func contactOf(c *casefile.Case) string {
 }
 
 // contactIn is [contactOf] for the values of a case or an entry.
-func contactIn(data []casefile.Datum) string {
-	i := slices.IndexFunc(data, func(d casefile.Datum) bool { return d.Name == procedure.Phone })
+func contactIn(data []journal.FieldValue) string {
+	i := slices.IndexFunc(data, func(d journal.FieldValue) bool { return d.Name == procedure.Phone })
 	if i < 0 {
 		return ""
 	}
@@ -277,7 +278,7 @@ func isSameContact(d *presenter.Case, earlier string) bool {
 	}
 
 	// Two texts can differ and still have the same addresses, so look up the earlier text.
-	var commitment casefile.Commitment
+	var commitment journal.Commitment
 	decoded, _ := hex.DecodeString(earlier)
 	copy(commitment[:], decoded)
 	typed := d.PrivateValue(procedure.Phone, commitment)

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Fault is an error or a warning about a district file. Path is dotted, as in
+// Diagnostic is an error or a warning about a district file. Path is dotted, as in
 // "units.mot-cua.officers", and list items are numbered from 0.
-type Fault struct {
+type Diagnostic struct {
 	Path string
 	// Unknown is the undeclared name, if that is the error.
 	Unknown string
@@ -24,7 +24,7 @@ type Fault struct {
 // cycles in the tree, and leave that ends before it begins. It does not check what depends on the procedures, such as
 // unbound roles. If it returns only warnings, and Continues has no repeats, the file's Facts have
 // unique keys.
-func (f *File) Check() []Fault {
+func (f *File) Check() []Diagnostic {
 	check := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
 	for i := range f.Units {
 		check.units[f.Units[i].ID] = &f.Units[i]
@@ -48,14 +48,14 @@ func (f *File) Check() []Fault {
 	if f.Wards != nil {
 		check.checkWards(f)
 	}
-	return check.faults
+	return check.diagnostics
 }
 
 // checkCode checks the office's code, which may be empty.
 func (c *checker) checkCode(code string) {
 	hasOtherCharacters := strings.Trim(code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != ""
 	if hasOtherCharacters || strings.HasSuffix(code, ".") {
-		c.fault("code", "code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", code)
+		c.addError("code", "code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", code)
 	}
 }
 
@@ -63,7 +63,7 @@ func (c *checker) checkCode(code string) {
 func (c *checker) checkClasses(classes []string) {
 	for i, class := range classes {
 		if strings.Trim(class, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
-			c.fault("classes."+strconv.Itoa(i), "class «%s» may contain only lower-case letters, digits and _; write it as the procedures declare it", class)
+			c.addError("classes."+strconv.Itoa(i), "class «%s» may contain only lower-case letters, digits and _; write it as the procedures declare it", class)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func (c *checker) checkAllLeave(f *File) {
 
 		key := leave.key()
 		if seen[key] {
-			c.fault(path+".from", "officer «%s» has two periods of leave starting on %s; merge them", leave.Officer, leave.From)
+			c.addError(path+".from", "officer «%s» has two periods of leave starting on %s; merge them", leave.Officer, leave.From)
 		}
 		seen[key] = true
 	}
@@ -90,7 +90,7 @@ func (c *checker) checkProcedures(procedures []Procedure) {
 	for _, proc := range procedures {
 		path := "procedures." + proc.Name
 		if parent, _, isOpinion := strings.Cut(proc.Name, "--"); isOpinion {
-			c.fault(path, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
+			c.addError(path, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
 		}
 		c.checkBindings(path+".roles.", proc.Roles)
 	}
@@ -104,26 +104,26 @@ func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string
 		n := name(&list[i])
 		switch {
 		case n == "" || strings.ContainsAny(n, "/: "):
-			c.fault(prefix+n, "the name «%s» is empty or contains a slash, a colon or a space; choose another", n)
+			c.addError(prefix+n, "the name «%s» is empty or contains a slash, a colon or a space; choose another", n)
 		case seen[n]:
-			c.fault(prefix+n, "«%s» appears twice here; keep one", n)
+			c.addError(prefix+n, "«%s» appears twice here; keep one", n)
 		}
 		seen[n] = true
 	}
 }
 
 type checker struct {
-	units    map[string]*Unit
-	officers map[string]bool
-	faults   []Fault
+	units       map[string]*Unit
+	officers    map[string]bool
+	diagnostics []Diagnostic
 }
 
-func (c *checker) fault(path string, msg i18n.Msg, args ...any) {
-	c.faults = append(c.faults, Fault{Path: path, Text: i18n.Rewordable(msg, args...)})
+func (c *checker) addError(path string, msg i18n.Msg, args ...any) {
+	c.diagnostics = append(c.diagnostics, Diagnostic{Path: path, Text: i18n.Rewordable(msg, args...)})
 }
 
 func (c *checker) unknown(path string, text i18n.Text, name string) {
-	c.faults = append(c.faults, Fault{
+	c.diagnostics = append(c.diagnostics, Diagnostic{
 		Path: path, Unknown: name,
 		Text: i18n.T("no %s named «%s»; declare it or correct the name", text, name),
 	})
@@ -136,7 +136,7 @@ func (c *checker) checkUnit(unit *Unit) {
 		c.unknown(path+".parent", i18n.T("unit"), unit.Parent)
 	}
 	if c.isInCycle(unit) {
-		c.fault(path+".parent", "unit «%s» is its own superior; correct parent", unit.ID)
+		c.addError(path+".parent", "unit «%s» is its own superior; correct parent", unit.ID)
 	}
 
 	for _, old := range unit.Succeeds {
@@ -146,7 +146,7 @@ func (c *checker) checkUnit(unit *Unit) {
 			old = id
 		}
 		if c.units[old] != nil {
-			c.fault(path+".succeeds", "unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name here", old)
+			c.addError(path+".succeeds", "unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name here", old)
 		}
 	}
 
@@ -158,13 +158,13 @@ func (c *checker) checkUnit(unit *Unit) {
 		id := officer.ID
 		officerPath := path + ".officers." + id
 		if !isOfficerID(id) {
-			c.fault(officerPath, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", id)
+			c.addError(officerPath, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", id)
 		}
 		if isReserved(id) { // it names an actor who is no officer, such as the applicant
-			c.fault(officerPath, "«%s» is reserved and cannot be an officer's id; choose another", id)
+			c.addError(officerPath, "«%s» is reserved and cannot be an officer's id; choose another", id)
 		}
 		if slices.ContainsFunc(unit.Officers[:i], func(earlier Officer) bool { return earlier.ID == id }) {
-			c.fault(officerPath, "officer «%s» appears twice in this unit; keep one", id)
+			c.addError(officerPath, "officer «%s» appears twice in this unit; keep one", id)
 		}
 	}
 }
@@ -184,8 +184,8 @@ func (c *checker) checkHeads(f *File) {
 		}
 
 		warned[root.ID] = true
-		c.fault("units."+root.ID, "unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", root.ID, unit.ID)
-		c.faults[len(c.faults)-1].Warning = true
+		c.addError("units."+root.ID, "unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", root.ID, unit.ID)
+		c.diagnostics[len(c.diagnostics)-1].Warning = true
 	}
 }
 
@@ -229,10 +229,10 @@ func (c *checker) checkLeave(path string, l Leave) {
 		c.unknown(path+".substitute", i18n.T("officer"), l.Substitute)
 	}
 	if l.Substitute == l.Officer {
-		c.fault(path+".substitute", "officer «%s» cannot be their own substitute; name someone else", l.Officer)
+		c.addError(path+".substitute", "officer «%s» cannot be their own substitute; name someone else", l.Officer)
 	}
 	if l.To < l.From {
-		c.fault(path+".to", "the leave ends on %s, before it begins on %s; correct the dates", l.To, l.From)
+		c.addError(path+".to", "the leave ends on %s, before it begins on %s; correct the dates", l.To, l.From)
 	}
 }
 
@@ -263,7 +263,7 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 			text = i18n.Rewordable("%s and %s substitute for each other from %s to %s, so both are away; name someone else",
 				officer, substitute, from, to)
 		}
-		c.faults = append(c.faults, Fault{Path: path + ".substitute", Warning: true, Text: text})
+		c.diagnostics = append(c.diagnostics, Diagnostic{Path: path + ".substitute", Warning: true, Text: text})
 	}
 }
 

@@ -114,15 +114,15 @@ func (f *File) RemoveOfficer(officer string) {
 // below it to the one above it. A successor without a head gets its head. It does nothing unless they
 // are two units of the file.
 func (f *File) Dissolve(unit, successor string) {
-	old, heir := f.Unit(unit), f.Unit(successor)
-	if old == nil || heir == nil || old == heir {
+	old, successorUnit := f.Unit(unit), f.Unit(successor)
+	if old == nil || successorUnit == nil || old == successorUnit {
 		return
 	}
 
-	heir.Succeeds = append(heir.Succeeds, unit)
-	heir.Head = cmp.Or(heir.Head, old.Head)
+	successorUnit.Succeeds = append(successorUnit.Succeeds, unit)
+	successorUnit.Head = cmp.Or(successorUnit.Head, old.Head)
 	// A merge without a base keeps the officers of both units, and all their roles.
-	heir.Officers = mergeList(false, nil, old.Officers, heir.Officers, officerID, mergeOfficer)
+	successorUnit.Officers = mergeList(false, nil, old.Officers, successorUnit.Officers, officerID, mergeOfficer)
 
 	// The successor takes the unit's place in the list, because the first unit of a binding is its default. It may have
 	// been bound already.

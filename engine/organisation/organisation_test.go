@@ -199,8 +199,8 @@ func draw(t *rapid.T, label string) *organisation.File {
 }
 
 func TestCheckNamesEveryFault(t *testing.T) {
-	if faults := ward().Check(); len(faults) > 0 {
-		t.Fatalf("the sample is faulty: %v", faults)
+	if diags := ward().Check(); len(diags) > 0 {
+		t.Fatalf("the sample is faulty: %v", diags)
 	}
 	f := ward()
 	f.Units[0].Parent = "to-1" // ubnd above tu-phap above to-1 above ubnd
@@ -216,10 +216,10 @@ func TestCheckNamesEveryFault(t *testing.T) {
 	f.Roles = append(f.Roles, f.Roles[1], organisation.Binding{Role: "certified-copy/justice"}, organisation.Binding{})
 	f.Procedures = append(f.Procedures, organisation.Procedure{Name: "certified-copy"})
 	var got []string
-	for _, fault := range f.Check() {
-		got = append(got, fault.Path)
-		if fault.Text.VI == "" || fault.Text.EN == "" {
-			t.Errorf("%s is not said in both languages", fault.Path)
+	for _, diag := range f.Check() {
+		got = append(got, diag.Path)
+		if diag.Text.VI == "" || diag.Text.EN == "" {
+			t.Errorf("%s is not said in both languages", diag.Path)
 		}
 	}
 	want := []string{

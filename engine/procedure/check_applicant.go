@@ -8,9 +8,9 @@ import "slices"
 func (c *compiler) checkApplicant() {
 	c.checkApplicantsInput(c.m.Open)
 	for _, state := range c.m.States {
-		for _, move := range state.Moves {
-			c.checkApplicantsInput(move)
-			c.checkIssuedBeforeWait(state, move)
+		for _, transition := range state.Transitions {
+			c.checkApplicantsInput(transition)
+			c.checkIssuedBeforeWait(state, transition)
 		}
 	}
 
@@ -20,20 +20,20 @@ func (c *compiler) checkApplicant() {
 }
 
 // checkApplicantsInput checks the fields of a move that an applicant can make (C70).
-func (c *compiler) checkApplicantsInput(move *Move) {
-	if !slices.Contains(move.By, ByApplicant) {
+func (c *compiler) checkApplicantsInput(transition *Transition) {
+	if !slices.Contains(transition.By, ByApplicant) {
 		return
 	}
 
-	c.checkApplicantsNeeds(move, move.path, move.Needs)
-	for _, branch := range move.Branches {
-		c.checkApplicantsNeeds(move, branch.path, branch.Needs)
+	c.checkApplicantsNeeds(transition, transition.path, transition.Needs)
+	for _, branch := range transition.Branches {
+		c.checkApplicantsNeeds(transition, branch.path, branch.Needs)
 	}
 }
 
 // checkApplicantsNeeds checks the needs of an applicant's move, or of its branch at path. A field must not move a time
 // limit unless its author has said that it is the applicant's, and must not be required if they cannot give it.
-func (c *compiler) checkApplicantsNeeds(move *Move, path string, needs []Need) {
+func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, needs []Need) {
 	for _, need := range needs {
 		field := c.m.Field(need.Name)
 		if field == nil || field.By == ByParent { // checkNeedsAndIssues reports a parent's field that is required
@@ -41,12 +41,12 @@ func (c *compiler) checkApplicantsNeeds(move *Move, path string, needs []Need) {
 		}
 
 		mayFill := field.MayFill(ByApplicant)
-		isSetByEngine := move == c.m.Open && field.IsOnline()
+		isSetByEngine := transition == c.m.Open && field.IsOnline()
 		switch {
 		case mayFill && field.By == "" && c.movesLimit(field):
-			c.fault("C70", "data."+field.Name, field.Name)
+			c.addError("C70", "data."+field.Name, field.Name)
 		case !mayFill && !need.Optional && !isSetByEngine:
-			c.fault("C70 office", path+".needs", field.Name)
+			c.addError("C70 office", path+".needs", field.Name)
 		}
 	}
 }
@@ -66,7 +66,7 @@ func (c *compiler) checkReturnedLimit(field *Field) {
 		return
 	}
 	if c.inDescendant(field.Name, (*Child).returnedFrom, (*Machine).asksApplicantFor) {
-		c.fault("C70 returned", "data."+field.Name, field.Name)
+		c.addError("C70 returned", "data."+field.Name, field.Name)
 	}
 }
 
@@ -145,9 +145,11 @@ func (c *Child) returnedFrom(field string) (names []string) {
 // asksApplicantFor reports whether an applicant can fill a declared field in some state. The opening does not count,
 // because that of a child is made by its parent.
 func (m *Machine) asksApplicantFor(field string) bool {
-	asks := func(move *Move) bool { return slices.Contains(move.By, ByApplicant) && move.accepts(field) }
+	asks := func(transition *Transition) bool {
+		return slices.Contains(transition.By, ByApplicant) && transition.accepts(field)
+	}
 	return m.Field(field).MayFill(ByApplicant) &&
-		slices.ContainsFunc(m.States, func(state *State) bool { return slices.ContainsFunc(state.Moves, asks) })
+		slices.ContainsFunc(m.States, func(state *State) bool { return slices.ContainsFunc(state.Transitions, asks) })
 }
 
 // limitReads reports whether a field chooses or ends a time limit of the procedure: that of a declared timer, a state,
@@ -162,20 +164,20 @@ func (m *Machine) limitReads(field string) bool {
 		return state.Within.reads(field) ||
 			slices.ContainsFunc(state.Steps, func(step OfficeStep) bool { return step.Within.reads(field) }) ||
 			slices.ContainsFunc(state.Opens, func(child Child) bool { return child.Within.reads(field) }) ||
-			slices.ContainsFunc(state.Moves, func(move *Move) bool { return move.lastsUntil(field) })
+			slices.ContainsFunc(state.Transitions, func(transition *Transition) bool { return transition.lastsUntil(field) })
 	})
 }
 
 // checkIssuedBeforeWait warns about a document that the office brings with a move, and then keeps from the applicant
 // who has to act next (C71).
-func (c *compiler) checkIssuedBeforeWait(from *State, move *Move) {
+func (c *compiler) checkIssuedBeforeWait(from *State, transition *Transition) {
 	// The applicant already has the documents of a move that they can make, and of one by which the desk records what
 	// they bring while the case waits for them.
-	if from.WaitsFor == WaitsForApplicant || slices.Contains(move.By, ByApplicant) {
+	if from.WaitsFor == WaitsForApplicant || slices.Contains(transition.By, ByApplicant) {
 		return
 	}
 
-	for _, branch := range move.Branches {
+	for _, branch := range transition.Branches {
 		// to is nil if the branch stays or refuses, or names an unknown state. A state that only hands the answer over
 		// asks nothing for which the applicant would need the document.
 		to := c.m.State(branch.To)
@@ -183,12 +185,12 @@ func (c *compiler) checkIssuedBeforeWait(from *State, move *Move) {
 			continue
 		}
 
-		issued := slices.Concat(move.Issues, branch.Issues)
-		for _, need := range slices.Concat(move.Needs, branch.Needs) {
+		issued := slices.Concat(transition.Issues, branch.Issues)
+		for _, need := range slices.Concat(transition.Needs, branch.Needs) {
 			// A need may also be a field. A document that the opening takes belongs to the application.
 			isOfOffice := c.m.Document(need.Name) != nil && !c.m.Open.accepts(need.Name)
 			if isOfOffice && !issuesDocument(issued, need.Name) {
-				c.warn("C71", move.path, need.Name)
+				c.warn("C71", transition.path, need.Name)
 			}
 		}
 	}
@@ -201,9 +203,9 @@ func (m *Machine) asksApplicant(state *State) bool {
 		return false
 	}
 
-	return state.IsPayment() || slices.ContainsFunc(state.Moves, func(move *Move) bool {
-		isApplicants := !move.everywhere && slices.Contains(move.By, ByApplicant)
-		return isApplicants || m.NextOpenState(move) != nil
+	return state.IsPayment() || slices.ContainsFunc(state.Transitions, func(transition *Transition) bool {
+		isApplicants := !transition.everywhere && slices.Contains(transition.By, ByApplicant)
+		return isApplicants || m.NextOpenState(transition) != nil
 	})
 }
 

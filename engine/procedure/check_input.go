@@ -33,13 +33,13 @@ func (c *compiler) checkFieldInput(path string, field *Field) {
 		checkOneOf(c, path+".by", field.By, fillers)
 	}
 	if field.By == ByApplicant && !field.MayFill(ByApplicant) {
-		c.fault("C04", path+".by", field.By, wantNoFiller)
+		c.addError("C04", path+".by", field.By, wantNoFiller)
 	}
 
 	c.checkBound(path+".min", field.Min, field.Type)
 	c.checkBound(path+".max", field.Max, field.Type)
 	if isLess(field.Max, field.Min) {
-		c.fault("C04", path+".max", field.Max, wantAboveMin)
+		c.addError("C04", path+".max", field.Max, wantAboveMin)
 	}
 
 	if field.Pattern != "" {
@@ -58,37 +58,37 @@ func (c *compiler) checkBound(path, bound string, fieldType Type) {
 		// Atoi gives 0 for what is no number. It accepts spellings such as +5 and 05, which wholeBound refuses.
 		length, _ := strconv.Atoi(bound)
 		if !wholeBound.MatchString(bound) || length < 1 || length > MaxLength {
-			c.fault("C04", path, bound, wantLength)
+			c.addError("C04", path, bound, wantLength)
 		}
 	case Integer, Money:
 		if !wholeBound.MatchString(bound) {
-			c.fault("C04", path, bound, wantWholeBound)
+			c.addError("C04", path, bound, wantWholeBound)
 		}
 	case Decimal:
 		if _, ok := ParseDecimal(bound); !ok {
-			c.fault("C04", path, bound, Decimal.Text().String())
+			c.addError("C04", path, bound, Decimal.Text().String())
 		}
 	default:
-		c.fault("C04", path, bound, wantBounded)
+		c.addError("C04", path, bound, wantBounded)
 	}
 }
 
 // checkPattern checks the pattern of the field at path, and that help explains it.
 func (c *compiler) checkPattern(path string, field *Field) {
 	if field.Type != String {
-		c.fault("C04", path+".pattern", "pattern", wantTextField)
+		c.addError("C04", path+".pattern", "pattern", wantTextField)
 		return
 	}
 	if field.Help.IsZero() {
-		c.fault("C04", path+".help", "help", wantHelp)
+		c.addError("C04", path+".help", "help", wantHelp)
 	}
 
 	if utf8.RuneCountInString(field.Pattern) > maxPattern {
-		c.fault("C04", path+".pattern", "pattern", wantShort)
+		c.addError("C04", path+".pattern", "pattern", wantShort)
 		return
 	}
 	if compiled, faulty := compilePattern(field.Pattern); compiled == nil {
-		c.fault("C04", path+".pattern", faulty, wantPattern)
+		c.addError("C04", path+".pattern", faulty, wantPattern)
 	}
 }
 
@@ -101,6 +101,6 @@ func (c *compiler) checkFiles(path string, doc *Document) {
 	// A definition that was built in Go may have any number of bytes, but a file can only write whole KB.
 	size := doc.MaxSize
 	if size < 0 || size > largestFileSize || size%KB != 0 {
-		c.fault("C04", path+".max_size", size.String(), wantFileSize)
+		c.addError("C04", path+".max_size", size.String(), wantFileSize)
 	}
 }

@@ -73,7 +73,7 @@ func (gc *guardCheck) checkDecimals(e ast.Expr) bool {
 	// walk does not visit the operands of such a comparison.
 	for _, arg := range args {
 		if field := gc.fieldRead(arg); field != nil && field.Personal {
-			gc.fault("C20", field.Name)
+			gc.addError("C20", field.Name)
 		}
 	}
 
@@ -89,20 +89,20 @@ func (gc *guardCheck) rewriteInMillionths(literal ast.Expr, field *Field) {
 	// CEL has parsed a fraction as a float. Printing gives back the digits of a number as short as a Decimal.
 	written := fmt.Sprint(literal.AsLiteral().Value())
 	if literal.AsLiteral().Type() == types.StringType { // a string such as "1.5" would pass for a number below
-		gc.fault("C22", written, field.Name)
+		gc.addError("C22", written, field.Name)
 		return
 	}
 
 	// A float may be printed with an exponent, which big.Rat reads and toMillionths does not.
 	exact, isNumber := new(big.Rat).SetString(written)
 	if !isNumber { // such as true or null
-		gc.fault("C22", written, field.Name)
+		gc.addError("C22", written, field.Name)
 		return
 	}
 	places, _ := exact.FloatPrec()
 	millionths, fits := toMillionths(exact.FloatString(places))
 	if !fits { // it has more digits or decimals than a Decimal may have
-		gc.fault("C22", written, field.Name)
+		gc.addError("C22", written, field.Name)
 		return
 	}
 

@@ -23,7 +23,7 @@ type DependencyCycle struct {
 // Text describes the cycle and its remedy, using titles rather than names.
 func (c DependencyCycle) Text() i18n.Text {
 	return i18n.Compose(func(in func(i18n.Text) string) string {
-		return in(Fault{Code: "C42", Args: []string{in(c.TitledPath)}}.Text())
+		return in(Diagnostic{Code: "C42", Args: []string{in(c.TitledPath)}}.Text())
 	})
 }
 
@@ -177,7 +177,7 @@ func (s *supplier) lacks(doc string) bool {
 // lacking document, or if no path leads to one at all.
 func (s *supplier) findBlockers() []string {
 	lacking := func(e edge) nameSet {
-		required := requiredNames(e.move.Needs, e.branch.Needs)
+		required := requiredNames(e.transition.Needs, e.branch.Needs)
 		return slices.DeleteFunc(required, func(name string) bool { return !s.lacks(name) })
 	}
 	isPossible := func(e edge) bool { return len(lacking(e)) == 0 }

@@ -23,13 +23,13 @@ func (c catalogue) add(name string, attachments ...Document) *Definition {
 	d := &Definition{
 		Language: 1, Name: name, Version: 1, Title: t2(name), Legal: Legal{Basis: []string{"Điều 1"}},
 		Roles: []Named{{"desk", t2("Desk")}},
-		Open:  &MoveDef{Title: t2("Open"), By: []string{"desk"}, To: "work"},
+		Open:  &TransitionDef{Title: t2("Open"), By: []string{"desk"}, To: "work"},
 		States: []StateDef{
-			{Name: "work", Owner: "desk", Duty: t2("Work"), Within: within("2 days"), Moves: []MoveDef{
+			{Name: "work", Owner: "desk", Duty: t2("Work"), Within: within("2 days"), Transitions: []TransitionDef{
 				{Event: "finish", Title: t2("Finish"), To: "finished"},
 				{Event: "pass", Title: t2("Pass on"), To: "other"},
 			}},
-			{Name: "other", Owner: "desk", Duty: t2("Work"), Within: within("2 days"), Moves: []MoveDef{
+			{Name: "other", Owner: "desk", Duty: t2("Work"), Within: within("2 days"), Transitions: []TransitionDef{
 				{Event: "finish", To: "finished"}, {Event: "drop", Title: t2("Drop"), To: "dropped"},
 			}},
 			{Name: "finished", Title: t2("Finished"), Outcome: Done},
@@ -49,13 +49,13 @@ func from(name string, procedures ...string) Document {
 	return Document{Name: name, ResultOf: procedures}
 }
 
-// faults compiles a procedure of the catalogue and lists its faults.
-func (c catalogue) faults(t interface{ Fatalf(string, ...any) }, name string) string {
-	m, faults := Compile(c[name], c.find)
+// diagnostics compiles a procedure of the catalogue and lists its faults.
+func (c catalogue) diagnostics(t interface{ Fatalf(string, ...any) }, name string) string {
+	m, diags := Compile(c[name], c.find)
 	if m == nil {
-		t.Fatalf("Compile(%s) gave no machine: %s", name, brief(faults))
+		t.Fatalf("Compile(%s) gave no machine: %s", name, brief(diags))
 	}
-	return brief(faults)
+	return brief(diags)
 }
 
 func TestEachWantsTheOthersResultFirst(t *testing.T) {
@@ -72,7 +72,7 @@ func TestEachWantsTheOthersResultFirst(t *testing.T) {
 		"renewal":  "C42W documents.old_card.result_of [renewal (old_card) → renewal]",
 		"far":      "C43W documents.title.result_of [nowhere]",
 	} {
-		if got := c.faults(t, name); got != want {
+		if got := c.diagnostics(t, name); got != want {
 			t.Errorf("%s: got %s\nwant %s", name, got, want)
 		}
 	}
@@ -80,7 +80,7 @@ func TestEachWantsTheOthersResultFirst(t *testing.T) {
 
 // There is no cycle if some path to the result avoids it.
 func TestAWayRoundIsNoCircle(t *testing.T) {
-	opening := func(d *Definition) *MoveDef { return d.Open }
+	opening := func(d *Definition) *TransitionDef { return d.Open }
 	for name, change := range map[string]func(alley *Definition, c catalogue){
 		"another procedure gives the paper too": func(d *Definition, c catalogue) {
 			c.add("survey")
@@ -97,21 +97,21 @@ func TestAWayRoundIsNoCircle(t *testing.T) {
 			o.Needs, o.To = nil, ""
 		},
 		"only a refusal wants it": func(d *Definition, _ catalogue) {
-			d.moveDef("other", "drop").Needs, opening(d).Needs = opening(d).Needs, nil
+			d.transitionDef("other", "drop").Needs, opening(d).Needs = opening(d).Needs, nil
 		},
 		"only a detour wants it": func(d *Definition, _ catalogue) {
-			d.moveDef("work", "pass").Needs, opening(d).Needs = opening(d).Needs, nil
+			d.transitionDef("work", "pass").Needs, opening(d).Needs = opening(d).Needs, nil
 		},
 	} {
 		c := catalogue{}
 		alley := c.add("alley", from("land_plan", "land-use"))
 		c.add("land-use", from("alley_plan", "alley"))
-		if got := c.faults(t, "alley"); !strings.HasPrefix(got, "C42W") {
+		if got := c.diagnostics(t, "alley"); !strings.HasPrefix(got, "C42W") {
 			t.Fatalf("before: %s", got)
 		}
 		change(alley, c)
 		for _, p := range []string{"alley", "land-use"} {
-			if got := c.faults(t, p); strings.Contains(got, "C42") {
+			if got := c.diagnostics(t, p); strings.Contains(got, "C42") {
 				t.Errorf("%s: faults of %s = %s; want no C42", name, p, got)
 			}
 		}
@@ -124,9 +124,9 @@ func TestOnlyWhatBarsTheResultIsSaid(t *testing.T) {
 	d := c.add("alley", from("land_plan", "land-use"), from("old_plan", "land-use"))
 	c.add("land-use", from("alley_plan", "alley"))
 	d.Open.Needs = nil
-	d.moveDef("work", "finish").Needs, d.moveDef("other", "finish").Needs = needs("land_plan"), needs("land_plan")
-	d.moveDef("other", "drop").Needs = needs("old_plan")
-	if got := c.faults(t, "alley"); got != "C42W documents.land_plan.result_of [alley (land_plan) → land-use (alley_plan) → alley]" {
+	d.transitionDef("work", "finish").Needs, d.transitionDef("other", "finish").Needs = needs("land_plan"), needs("land_plan")
+	d.transitionDef("other", "drop").Needs = needs("old_plan")
+	if got := c.diagnostics(t, "alley"); got != "C42W documents.land_plan.result_of [alley (land_plan) → land-use (alley_plan) → alley]" {
 		t.Errorf("faults of alley = %s; want only C42W, for the circle through land_plan and alley_plan", got)
 	}
 }
@@ -143,7 +143,7 @@ func TestACircleOfAnyLength(t *testing.T) {
 		c.add("leaf")
 		c.add("beside", from("ring", "ring0"))
 		for _, name := range []string{"leaf", "beside", "ring0", fmt.Sprintf("ring%d", n/2), fmt.Sprintf("ring%d", n-1)} {
-			got := c.faults(t, name)
+			got := c.diagnostics(t, name)
 			if ring := strings.HasPrefix(name, "ring"); ring != (strings.Count(got, "C42") == 1) || ring && strings.Count(got, "→") != n {
 				t.Fatalf("%s of %d: %s", name, n, got)
 			}
@@ -166,10 +166,10 @@ func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
 			d := c.add(name, attachments...)
 			places := []*[]Need{
 				&d.Open.Needs,
-				&d.moveDef("work", "finish").Needs,
-				&d.moveDef("work", "pass").Needs,
-				&d.moveDef("other", "finish").Needs,
-				&d.moveDef("other", "drop").Needs,
+				&d.transitionDef("work", "finish").Needs,
+				&d.transitionDef("work", "pass").Needs,
+				&d.transitionDef("other", "finish").Needs,
+				&d.transitionDef("other", "drop").Needs,
 			}
 			d.Open.Needs = nil
 			for _, p := range attachments {
@@ -192,8 +192,8 @@ func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
 		before := stuck()
 		mended := map[*Document]bool{}
 		for _, name := range names {
-			_, faults := Compile(c[name], c.find)
-			for _, f := range faults {
+			_, diags := Compile(c[name], c.find)
+			for _, f := range diags {
 				if f.Code != "C42" {
 					continue
 				}
@@ -238,10 +238,10 @@ func (c catalogue) obtainable(name string, under []string) bool {
 		}
 		return true
 	}
-	way := func(moves ...*MoveDef) bool {
-		return !slices.ContainsFunc(moves, func(m *MoveDef) bool { return !have(m.Needs) })
+	way := func(transitions ...*TransitionDef) bool {
+		return !slices.ContainsFunc(transitions, func(m *TransitionDef) bool { return !have(m.Needs) })
 	}
-	return way(d.Open, d.moveDef("work", "finish")) || way(d.Open, d.moveDef("work", "pass"), d.moveDef("other", "finish"))
+	return way(d.Open, d.transitionDef("work", "finish")) || way(d.Open, d.transitionDef("work", "pass"), d.transitionDef("other", "finish"))
 }
 
 // follow checks a formatted cycle: each document must be the result of the next procedure.

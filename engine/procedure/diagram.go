@@ -54,29 +54,29 @@ var waitLabels = map[WaitsFor]i18n.Text{
 }
 
 // label returns the lines written on the arrow of t: title, conditions, trigger, whether it sends back, and timers.
-func (t transition) label(m *Machine, lang i18n.Lang) []string {
-	move := t.move
-	branch := &move.Branches[t.branch]
-	lines := []string{move.Title.In(lang)}
+func (t arc) label(m *Machine, lang i18n.Lang) []string {
+	transition := t.transition
+	branch := &transition.Branches[t.branch]
+	lines := []string{transition.Title.In(lang)}
 
-	for _, guard := range []*Guard{move.When, branch.When} {
+	for _, guard := range []*Guard{transition.When, branch.When} {
 		if guard != nil {
 			lines = append(lines, "["+guard.Text().In(lang)+"]")
 		}
 	}
 	// Among several branches, the one without a guard is the default.
-	if len(move.Branches) > 1 && branch.When == nil {
+	if len(transition.Branches) > 1 && branch.When == nil {
 		lines = append(lines, i18n.T("[otherwise]").In(lang))
 	}
 
-	if move.Automatic() {
-		lines = append(lines, i18n.T("automatic %s", move.After.Text()).In(lang))
+	if transition.Automatic() {
+		lines = append(lines, i18n.T("automatic %s", transition.After.Text()).In(lang))
 	}
 	if branch.SendsBack {
 		lines = append(lines, i18n.T("(sends back)").In(lang))
 	}
 	for _, timer := range m.Timers {
-		if timer.isStartedBy(move) {
+		if timer.isStartedBy(transition) {
 			lines = append(lines, timer.Title.In(lang)+": "+timer.startLabel().In(lang))
 		}
 	}
@@ -153,12 +153,12 @@ func (m *Machine) DOT(lang i18n.Lang) string {
 		fmt.Fprintf(&out, "    \"%s\" [label=\"%s\"%s];\n", state.Name, label, attrs)
 	}
 
-	for _, t := range m.transitions() {
+	for _, t := range m.arcs() {
 		attrs := ""
-		if t.move.Automatic() {
+		if t.transition.Automatic() {
 			attrs += ", style=dashed"
 		}
-		if t.move.Branches[t.branch].SendsBack {
+		if t.transition.Branches[t.branch].SendsBack {
 			attrs += ", color=firebrick, fontcolor=firebrick"
 		}
 
@@ -194,7 +194,7 @@ func (m *Machine) Mermaid(lang i18n.Lang) string {
 	}
 
 	// Mermaid writes both the start and the end as [*]. The opening comes from no state, and so from the start.
-	for _, t := range m.transitions() {
+	for _, t := range m.arcs() {
 		from := "[*]"
 		if t.from != "" {
 			from = "s_" + t.from

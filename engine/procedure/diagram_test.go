@@ -26,9 +26,9 @@ func read(t *testing.T, name string, change func(string) string) *procedure.Mach
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, _, faults := source.Procedure(name+".yaml", []byte(change(string(b))), lookup)
+	m, _, diags := source.Procedure(name+".yaml", []byte(change(string(b))), lookup)
 	if m == nil {
-		t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
+		t.Fatalf("Procedure(%s) gave no machine: %v", name, diags)
 	}
 	return m
 }

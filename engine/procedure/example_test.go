@@ -12,7 +12,7 @@ import (
 
 // A procedure with one desk and one signature, first with a mistake in it.
 func ExampleCompile() {
-	twoDays := procedure.AllowanceDef{Limits: []procedure.LimitDef{
+	twoDays := procedure.BudgetDef{Limits: []procedure.LimitDef{
 		{Limit: sla.Limit{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}}},
 	}}
 	definition := &procedure.Definition{
@@ -22,7 +22,7 @@ func ExampleCompile() {
 		Title:    i18n.Text{VI: "Xác nhận", EN: "Certificate"},
 		Legal:    procedure.Legal{Basis: []string{"Luật Hộ tịch 2014, Điều 13"}},
 		Roles:    []procedure.Named{{Name: "desk", Title: i18n.Text{VI: "Một cửa", EN: "Desk"}}},
-		Open: &procedure.MoveDef{
+		Open: &procedure.TransitionDef{
 			Title: i18n.Text{VI: "Nộp", EN: "Submit"},
 			By:    []string{"applicant"},
 			To:    "sign",
@@ -33,7 +33,7 @@ func ExampleCompile() {
 				Owner:  "desk",
 				Duty:   i18n.Text{VI: "Ký", EN: "Sign"},
 				Within: twoDays,
-				Moves: []procedure.MoveDef{
+				Transitions: []procedure.TransitionDef{
 					{Event: "sign", Title: i18n.Text{VI: "Ký", EN: "Sign"}, To: "don"}, // the mistake
 				},
 			},
@@ -42,22 +42,22 @@ func ExampleCompile() {
 	}
 
 	// A fault says where the mistake is, and how to correct it.
-	_, faults := procedure.Compile(definition, nil)
-	for _, fault := range faults {
-		fmt.Println(fault)
+	_, diags := procedure.Compile(definition, nil)
+	for _, diag := range diags {
+		fmt.Println(diag)
 	}
 
-	definition.States[0].Moves[0].To = "done"
-	machine, faults := procedure.Compile(definition, nil)
+	definition.States[0].Transitions[0].To = "done"
+	machine, diags := procedure.Compile(definition, nil)
 	if machine == nil {
-		log.Fatal(faults)
+		log.Fatal(diags)
 	}
 
 	state := machine.State("sign")
-	fmt.Println(state.Within.Text().VI, "→", state.Move("sign").Branches[0].To)
+	fmt.Println(state.Within.Text().VI, "→", state.Transition("sign").Branches[0].To)
 	fmt.Println(machine.RulesHash[:12])
 	// Output:
-	// states.sign.moves.sign.to: C03 there is no state «don»; declare it or correct the name
+	// states.sign.transitions.sign.to: C03 there is no state «don»; declare it or correct the name
 	// 2 ngày làm việc → done
 	// 9f66a951a530
 }

@@ -52,7 +52,7 @@ func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 // the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis, roles and who may
 // open a case; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
 func FromEvents(initial string, events fsm.Events) *Definition {
-	def := &Definition{Language: 1, Version: 1, Open: &MoveDef{Title: i18n.T("Receive"), To: initial}}
+	def := &Definition{Language: 1, Version: 1, Open: &TransitionDef{Title: i18n.T("Receive"), To: initial}}
 
 	// A state begins as final, and becomes open when it gets its first move.
 	declare := func(name string) *StateDef {
@@ -66,17 +66,17 @@ func FromEvents(initial string, events fsm.Events) *Definition {
 	isTitled := map[string]bool{} // by event
 	for _, event := range events {
 		for _, from := range event.Src {
-			move := MoveDef{Event: event.Name}
+			transition := TransitionDef{Event: event.Name}
 			if !isTitled[event.Name] { // only one move of an event may have the title (C05)
-				move.Title = i18n.Verbatim(event.Name)
+				transition.Title = i18n.Verbatim(event.Name)
 				isTitled[event.Name] = true
 			}
 			if event.Dst != from { // a stay has no destination
-				move.To = event.Dst
+				transition.To = event.Dst
 			}
 
 			state := declare(from)
-			state.Moves = append(state.Moves, move)
+			state.Transitions = append(state.Transitions, transition)
 			state.Outcome = ""
 		}
 		declare(event.Dst)
@@ -102,9 +102,9 @@ type fsmPool struct {
 // newFSMPool returns a pool of FSMs with one event for each transition of m.
 func newFSMPool(m *Machine) *fsmPool {
 	p := &fsmPool{}
-	for _, t := range m.transitions() {
+	for _, t := range m.arcs() {
 		p.events = append(p.events, fsm.EventDesc{
-			Name: eventName(t.move.Event, t.branch),
+			Name: eventName(t.transition.Event, t.branch),
 			Src:  []string{cmp.Or(t.from, initialState)},
 			Dst:  t.to,
 		})

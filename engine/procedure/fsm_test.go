@@ -18,8 +18,8 @@ func machines(t *rapid.T) *Machine {
 	states := rapid.SliceOfNDistinct(name, 1, 8, rapid.ID).Draw(t, "states")
 	events := rapid.SliceOfNDistinct(name, 1, 6, rapid.ID).Draw(t, "events")
 	to := rapid.SampledFrom(append([]string{"", "!"}, states...))
-	move := func(event, own string) *Move {
-		x := &Move{Event: event}
+	transition := func(event, own string) *Transition {
+		x := &Transition{Event: event}
 		for range rapid.IntRange(1, 3).Draw(t, "branches") {
 			b := Branch{To: to.Draw(t, "to")}
 			if b.To == "!" {
@@ -33,7 +33,7 @@ func machines(t *rapid.T) *Machine {
 		}
 		return x
 	}
-	m.Open = move(OpenEvent, "")
+	m.Open = transition(OpenEvent, "")
 	for _, e := range events {
 		if e != OpenEvent {
 			m.Events = append(m.Events, Named{Name: e})
@@ -43,7 +43,7 @@ func machines(t *rapid.T) *Machine {
 		state := &State{Name: s}
 		for _, e := range m.Events {
 			if rapid.Bool().Draw(t, "offered") {
-				state.Moves = append(state.Moves, move(e.Name, s))
+				state.Transitions = append(state.Transitions, transition(e.Name, s))
 			}
 		}
 		m.States, m.states[s] = append(m.States, state), state
@@ -54,16 +54,16 @@ func machines(t *rapid.T) *Machine {
 
 // written returns where the file says that a branch leads, as Next would.
 func written(m *Machine, state, event string, branch int) (to string, ok bool) {
-	var move *Move
+	var transition *Transition
 	if state != "" {
-		move = m.State(state).Move(event)
+		transition = m.State(state).Transition(event)
 	} else if event == OpenEvent {
-		move = m.Open
+		transition = m.Open
 	}
-	if move == nil || branch >= len(move.Branches) || !move.Branches[branch].Refuse.IsZero() {
+	if transition == nil || branch >= len(transition.Branches) || !transition.Branches[branch].Refuse.IsZero() {
 		return "", false
 	}
-	return move.Branches[branch].To, true
+	return transition.Branches[branch].To, true
 }
 
 // askEverything calls Next for every state and event, also for the pairs and branches that
@@ -139,8 +139,8 @@ func TestEachFSMIsANewCopy(t *testing.T) {
 func BenchmarkCompile(b *testing.B) {
 	d := permit()
 	for b.Loop() {
-		if m, faults := Compile(d, children); m == nil {
-			b.Fatalf("Compile gave no machine: %v", faults)
+		if m, diags := Compile(d, children); m == nil {
+			b.Fatalf("Compile gave no machine: %v", diags)
 		}
 	}
 }
@@ -148,7 +148,7 @@ func BenchmarkCompile(b *testing.B) {
 func TestLookUpDoesNotAllocate(t *testing.T) {
 	m, _ := Compile(permit(), children)
 	n := testing.AllocsPerRun(100, func() {
-		if m.State("sign").Move("send_back") == nil || m.Timer("legal") == nil || m.Field("floors") == nil {
+		if m.State("sign").Transition("send_back") == nil || m.Timer("legal") == nil || m.Field("floors") == nil {
 			t.Fatal("nothing found")
 		}
 	})
@@ -163,7 +163,7 @@ func TestADefinitionBeginsFromEvents(t *testing.T) {
 		{Name: "refer", Src: []string{"check"}, Dst: "review"},
 		{Name: "visit", Src: []string{"check"}, Dst: "check"},
 	})
-	if m, faults := Compile(d, nil); m != nil || len(faults) == 0 {
+	if m, diags := Compile(d, nil); m != nil || len(diags) == 0 {
 		t.Fatal("it compiles without holders and limits")
 	}
 	d.Name, d.Title, d.Legal.Basis, d.Roles = "permit", t2("Permit"), []string{"An act"}, []Named{{"clerk", t2("Clerk")}}
@@ -172,9 +172,9 @@ func TestADefinitionBeginsFromEvents(t *testing.T) {
 		s := d.State(name)
 		s.Owner, s.Duty, s.Within = "clerk", t2(name), Within(5, calendar.WorkingDay)
 	}
-	m, faults := Compile(d, nil)
+	m, diags := Compile(d, nil)
 	if m == nil {
-		t.Fatalf("Compile gave no machine: %v", faults)
+		t.Fatalf("Compile gave no machine: %v", diags)
 	}
 	for event, want := range map[string]string{"approve": "granted", "visit": ""} {
 		if to, ok := m.Next("check", event, 0); !ok || to != want {

@@ -16,9 +16,9 @@ type graph struct {
 
 // edge is a branch that leads to another state.
 type edge struct {
-	from, to int
-	move     *Move
-	branch   *Branch
+	from, to   int
+	transition *Transition
+	branch     *Branch
 }
 
 // noState is the source of the opening's edges.
@@ -26,16 +26,16 @@ const noState = -1
 
 // newGraph builds the graph of m. It also accepts a faulty machine, which may lack an opening or name unknown states.
 func newGraph(m *Machine) *graph {
-	edgesOf := func(from int, move *Move) []edge {
+	edgesOf := func(from int, transition *Transition) []edge {
 		var edges []edge
-		for i := range move.Branches {
-			branch := &move.Branches[i]
+		for i := range transition.Branches {
+			branch := &transition.Branches[i]
 
 			// A stay or a refusal names no state, and so gets no edge. Nor does a branch that names its own state,
 			// which is a fault (C11) and would also show as a cycle.
 			to := slices.IndexFunc(m.States, func(s *State) bool { return s.Name == branch.To })
 			if to >= 0 && to != from {
-				edges = append(edges, edge{from: from, to: to, move: move, branch: branch})
+				edges = append(edges, edge{from: from, to: to, transition: transition, branch: branch})
 			}
 		}
 		return edges
@@ -46,8 +46,8 @@ func newGraph(m *Machine) *graph {
 		g.openings = edgesOf(noState, m.Open)
 	}
 	for s, state := range m.States {
-		for _, move := range state.Moves {
-			g.out[s] = append(g.out[s], edgesOf(s, move)...)
+		for _, transition := range state.Transitions {
+			g.out[s] = append(g.out[s], edgesOf(s, transition)...)
 		}
 	}
 

@@ -164,11 +164,11 @@ func (c *compiler) buildGuard(path, source string) *Guard {
 	}
 
 	guard := &Guard{Source: source}
-	faultsBefore := len(c.faults)
+	diagnosticsBefore := len(c.diagnostics)
 	c.compileGuard(path, guard)
 
 	// A faulty guard is not cached, so that it is reported at every path that has it.
-	if len(c.faults) == faultsBefore {
+	if len(c.diagnostics) == diagnosticsBefore {
 		c.guards.compiled[source] = guard
 	}
 	return guard
@@ -179,7 +179,7 @@ func (c *compiler) buildGuard(path, source string) *Guard {
 func (c *compiler) compileGuard(path string, guard *Guard) {
 	// The bound keeps a guard readable, and is checked first so that CEL never parses a huge text.
 	if utf8.RuneCountInString(guard.Source) > maxGuardLength {
-		c.fault("C19", path)
+		c.addError("C19", path)
 		return
 	}
 	if c.guards.env == nil { // it is built for the first guard, because many procedures have none
@@ -189,7 +189,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	parsed, issues := c.guards.env.Parse(guard.Source)
 	if issues.Err() != nil {
 		// Report only the first syntax error, because the others may follow from it.
-		c.fault("C18", path, describeCELError(issues.Errors()[0]))
+		c.addError("C18", path, describeCELError(issues.Errors()[0]))
 		return
 	}
 
@@ -204,18 +204,18 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	checked, issues := c.guards.env.Check(parsed)
 	if issues.Err() != nil {
 		for _, issue := range issues.Errors() {
-			c.fault("C18", path, describeCELError(issue))
+			c.addError("C18", path, describeCELError(issue))
 		}
 		return
 	}
 	if resultType := checked.OutputType(); resultType != cel.BoolType {
-		c.fault("C18", path, i18n.T("the result is %s, not bool", resultType.String()).String())
+		c.addError("C18", path, i18n.T("the result is %s, not bool", resultType.String()).String())
 		return
 	}
 
 	program, err := c.guards.env.Program(checked)
 	if err != nil {
-		c.fault("C18", path, err.Error())
+		c.addError("C18", path, err.Error())
 		return
 	}
 	guard.program = program

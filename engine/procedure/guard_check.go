@@ -27,14 +27,14 @@ type guardCheck struct {
 // roots are the variables that may appear only before a dot.
 var roots = []string{"data", "visits", "count", "children", "clocks"}
 
-func (gc *guardCheck) fault(code string, args ...string) {
-	gc.c.fault(code, gc.path, args...)
+func (gc *guardCheck) addError(code string, args ...string) {
+	gc.c.addError(code, gc.path, args...)
 	gc.faulty = true
 }
 
 // unsupported reports a feature of CEL that guards may not use.
 func (gc *guardCheck) unsupported(name string) {
-	gc.fault("C18", i18n.T("%s is not part of the guard language", name).String())
+	gc.addError("C18", i18n.T("%s is not part of the guard language", name).String())
 }
 
 // walk checks expr and its subexpressions. loop is the comprehension around it, such as all() or exists(), or nil.
@@ -75,7 +75,7 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 	case ast.ComprehensionKind:
 		// Nested loops would multiply the cost of a guard, so that even a short one could be slow.
 		if loop != nil {
-			gc.fault("C19 nested")
+			gc.addError("C19 nested")
 		}
 		loop = expr.AsComprehension()
 
@@ -96,9 +96,9 @@ func (gc *guardCheck) checkFieldRead(e ast.Expr) {
 	switch {
 	case field == nil:
 	case field.Personal:
-		gc.fault("C20", field.Name)
+		gc.addError("C20", field.Name)
 	case field.Type == Decimal:
-		gc.fault("C18", i18n.T("%s can only be compared with a number or a decimal field", field.Name).String())
+		gc.addError("C18", i18n.T("%s can only be compared with a number or a decimal field", field.Name).String())
 	}
 }
 
@@ -139,7 +139,7 @@ func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionE
 	case name == operators.In && isIdent(right, "classes"):
 		// Only a literal can be looked up here. Any other expression has its value only when the guard is evaluated.
 		if class, isLiteral := stringLiteral(left); isLiteral && findNamed(gc.c.def.Classes, class) == nil {
-			gc.fault("C03 class", class)
+			gc.addError("C03 class", class)
 		}
 	}
 }
@@ -160,7 +160,7 @@ func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 		return
 	}
 	if timer := gc.c.def.timer(name); timer != nil && timer.IsPeriod {
-		gc.fault("C18", i18n.T("%s is no deadline, so it is never overdue, but it can be expired", name).String())
+		gc.addError("C18", i18n.T("%s is no deadline, so it is never overdue, but it can be expired", name).String())
 	}
 }
 
@@ -216,7 +216,7 @@ func (gc *guardCheck) childValues(name, field string) []string {
 func (gc *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	for _, e := range exprs {
 		if f != nil && e.Kind() == ast.LiteralKind && !f.accepts(e.AsLiteral()) {
-			gc.fault("C22", fmt.Sprint(e.AsLiteral().Value()), f.Name)
+			gc.addError("C22", fmt.Sprint(e.AsLiteral().Value()), f.Name)
 		}
 	}
 }

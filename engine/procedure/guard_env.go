@@ -129,8 +129,8 @@ func newFactTypes(def *Definition) *factTypes {
 	}
 
 	count := fields{}
-	for _, move := range def.moves() {
-		count[move.Event] = presentField(types.IntType, func(f Facts) any { return f.Count(move.Event) })
+	for _, transition := range def.transitions() {
+		count[transition.Event] = presentField(types.IntType, func(f Facts) any { return f.Count(transition.Event) })
 	}
 
 	timers := fields{}

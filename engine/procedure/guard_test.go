@@ -37,7 +37,7 @@ func vectorProcedure() *Definition {
 		Timers:  []TimerDef{{Name: "legal"}},
 		Classes: []Named{{Name: "remote"}, {Name: "island"}},
 	}
-	d.States = []StateDef{{Name: "here", Moves: []MoveDef{{Event: "go"}}, Opens: []ChildDef{{Name: "one"}, {Name: "two"}}}}
+	d.States = []StateDef{{Name: "here", Transitions: []TransitionDef{{Event: "go"}}, Opens: []ChildDef{{Name: "one"}, {Name: "two"}}}}
 	return d
 }
 
@@ -109,10 +109,10 @@ func TestGuardVectors(t *testing.T) {
 		if err := in.Decode(&v); err != nil {
 			t.Fatal(err)
 		}
-		c.faults = nil
+		c.diagnostics = nil
 		g := c.buildGuard("vector", v.Guard)
-		if len(c.faults) > 0 {
-			t.Errorf("faults of buildGuard(%q) = %v; want none", v.Guard, c.faults)
+		if len(c.diagnostics) > 0 {
+			t.Errorf("faults of buildGuard(%q) = %v; want none", v.Guard, c.diagnostics)
 			continue
 		}
 		var got any
@@ -185,8 +185,8 @@ func TestGuardsAreSaidInWords(t *testing.T) {
 		"data.floors > 1 == data.remote || true":                     "data.floors > 1 == data.remote || true",
 	} {
 		g := c.buildGuard("at", guard)
-		if len(c.faults) > 0 {
-			t.Fatalf("faults of buildGuard(%q) = %v; want none", guard, c.faults)
+		if len(c.diagnostics) > 0 {
+			t.Fatalf("faults of buildGuard(%q) = %v; want none", guard, c.diagnostics)
 		}
 		if got := g.Text().EN; got != want {
 			t.Errorf("%s: %q, want %q", guard, got, want)

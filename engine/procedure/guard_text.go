@@ -71,9 +71,9 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 		}
 	}
 
-	for _, move := range def.moves() {
-		if !move.Title.IsZero() { // another move of the same event may be the one with the title
-			titles["count."+move.Event] = move.Title
+	for _, transition := range def.transitions() {
+		if !transition.Title.IsZero() { // another move of the same event may be the one with the title
+			titles["count."+transition.Event] = transition.Title
 		}
 	}
 	return titles

@@ -15,8 +15,8 @@ func TestACountIsNotWordedAsAFieldOfItsName(t *testing.T) {
 		"data.sign > 2":   "size of the sign is over 2",
 	} {
 		guard := c.buildGuard("at", source)
-		if len(c.faults) > 0 {
-			t.Fatalf("faults of buildGuard(%q) = %v; want none", source, c.faults)
+		if len(c.diagnostics) > 0 {
+			t.Fatalf("faults of buildGuard(%q) = %v; want none", source, c.diagnostics)
 		}
 		if got := guard.Text().EN; got != want {
 			t.Errorf("%s: %q, want %q", source, got, want)
@@ -32,8 +32,8 @@ func TestAComparedPresenceIsNotWordedAsTheValue(t *testing.T) {
 
 	const source = "has(data.area_note) == true"
 	guard := c.buildGuard("at", source)
-	if len(c.faults) > 0 {
-		t.Fatalf("faults of buildGuard(%q) = %v; want none", source, c.faults)
+	if len(c.diagnostics) > 0 {
+		t.Fatalf("faults of buildGuard(%q) = %v; want none", source, c.diagnostics)
 	}
 	if got := guard.Text().EN; got != source {
 		t.Errorf("%q, want the source", got)

@@ -39,7 +39,7 @@ func TestWhatChangesTheHashes(t *testing.T) {
 			slices.Reverse(d.States)
 			slices.Reverse(d.Timers)
 			slices.Reverse(d.Data)
-			slices.Reverse(d.stateDef("check").Moves)
+			slices.Reverse(d.stateDef("check").Transitions)
 		}, false, false},
 
 		{"title", func(d *Definition) { d.Title = t2("x") }, false, true},
@@ -49,7 +49,7 @@ func TestWhatChangesTheHashes(t *testing.T) {
 		{"title of a field", func(d *Definition) { d.Data[0].Title = t2("x") }, false, true},
 		{"title of a timer", func(d *Definition) { d.Timers[0].Title = t2("x") }, false, true},
 		{"title of a state", func(d *Definition) { d.stateDef("collect").Title = t2("x") }, false, true},
-		{"title of an event", func(d *Definition) { d.moveDef("sign", "sign").Title = t2("x") }, false, true},
+		{"title of an event", func(d *Definition) { d.transitionDef("sign", "sign").Title = t2("x") }, false, true},
 		{"title of the opening", func(d *Definition) { d.Open.Title = t2("x") }, false, true},
 		{"duty", func(d *Definition) { d.stateDef("sign").Duty = t2("x") }, false, true},
 		{"fee", func(d *Definition) { d.Fee = t2("x") }, false, true},
@@ -60,13 +60,13 @@ func TestWhatChangesTheHashes(t *testing.T) {
 		{"why it differs from a rule", func(d *Definition) { d.Legal.Differs = []Named{{"one_supplement", t2("x")}} }, false, true},
 		{"national status", func(d *Definition) { d.stateDef("sign").NationalStatus = 4 }, false, true},
 		{"code", func(d *Definition) { d.Code = "x" }, false, true},
-		{"words of refuse", func(d *Definition) { d.moveDef("draft", "submit").Choose[0].Refuse = t2("x") }, false, true},
+		{"words of refuse", func(d *Definition) { d.transitionDef("draft", "submit").Choose[0].Refuse = t2("x") }, false, true},
 		{"words of the loop policy", func(d *Definition) { d.LoopPolicy.Refuse = t2("x") }, false, true},
 		{"words of a stated wait", func(d *Definition) { d.stateDef("collect").Within.Reason = t2("x") }, false, true},
 
 		{"7 days as 1 week", func(d *Definition) { d.stateDef("sign").Within = within("1 week") }, false, false},
 		{"12 months as 1 year", func(d *Definition) { d.Timers[1].Within = within("1 year") }, false, false},
-		{"the default performer written out", func(d *Definition) { d.moveDef("sign", "sign").By = []string{"holder"} }, false, false},
+		{"the default performer written out", func(d *Definition) { d.transitionDef("sign", "sign").By = []string{"holder"} }, false, false},
 		{"a title that is the duty written out", func(d *Definition) { s := d.stateDef("sign"); s.Title = s.Duty }, false, false},
 		{"a move copied from everywhere into every state", func(d *Definition) {
 			m := d.Everywhere[0]
@@ -75,44 +75,44 @@ func TestWhatChangesTheHashes(t *testing.T) {
 				if s := &d.States[i]; s.Outcome == "" && !slices.Contains(m.Except, s.Name) {
 					copied := m
 					copied.Except = nil
-					s.Moves = append(s.Moves, copied)
+					s.Transitions = append(s.Transitions, copied)
 					m.Title = i18n.Text{}
 				}
 			}
 		}, false, false},
-		{"spaces inside a guard", func(d *Definition) { d.moveDef("check", "extend").When = "! clocks.legal.overdue" }, true, false},
-		{"spaces around a guard", func(d *Definition) { d.moveDef("check", "extend").When = " !clocks.legal.overdue\n" }, false, false},
+		{"spaces inside a guard", func(d *Definition) { d.transitionDef("check", "extend").When = "! clocks.legal.overdue" }, true, false},
+		{"spaces around a guard", func(d *Definition) { d.transitionDef("check", "extend").When = " !clocks.legal.overdue\n" }, false, false},
 
 		{"name of a role", func(d *Definition) { d.Roles[4].Name = "x"; d.stateDef("check").ForwardTo[0] = "x" }, true, true},
-		{"name of a document", func(d *Definition) { d.Documents[2].Name = "x"; d.moveDef("draft", "submit").Needs[0].Name = "x" }, true, true},
-		{"name of a field", func(d *Definition) { d.Data[3].Name = "x"; d.moveDef("check", "apologise").Needs[1].Name = "x" }, true, true},
+		{"name of a document", func(d *Definition) { d.Documents[2].Name = "x"; d.transitionDef("draft", "submit").Needs[0].Name = "x" }, true, true},
+		{"name of a field", func(d *Definition) { d.Data[3].Name = "x"; d.transitionDef("check", "apologise").Needs[1].Name = "x" }, true, true},
 		{"name of a timer", func(d *Definition) { d.Timers[1].Name = "x" }, true, true},
-		{"name of a state", func(d *Definition) { d.stateDef("lapsed").Name = "x"; d.moveDef("supplement", "lapse").To = "x" }, true, true},
-		{"name of an event", func(d *Definition) { d.moveDef("supplement", "lapse").Event = "x" }, true, true},
+		{"name of a state", func(d *Definition) { d.stateDef("lapsed").Name = "x"; d.transitionDef("supplement", "lapse").To = "x" }, true, true},
+		{"name of an event", func(d *Definition) { d.transitionDef("supplement", "lapse").Event = "x" }, true, true},
 		{"name of a child", func(d *Definition) { d.stateDef("consult").Opens[0].Name = "x" }, true, true},
 		{"removal of a role", func(d *Definition) { d.Roles = d.Roles[1:] }, true, true},
 		{"removal of a document", func(d *Definition) { d.Documents = d.Documents[1:] }, true, true},
 		{"removal of a field", func(d *Definition) { d.Data = d.Data[1:] }, true, true},
 		{"removal of a timer", func(d *Definition) { d.Timers = d.Timers[1:] }, true, true},
 		{"removal of a state", func(d *Definition) { d.States = d.States[:10] }, true, true},
-		{"removal of an event", func(d *Definition) { s := d.stateDef("consult"); s.Moves = s.Moves[1:] }, true, true},
+		{"removal of an event", func(d *Definition) { s := d.stateDef("consult"); s.Transitions = s.Transitions[1:] }, true, true},
 		{"removal of a child", func(d *Definition) { d.stateDef("consult").Opens = nil }, true, true},
 
-		{"order of branches", func(d *Definition) { slices.Reverse(d.moveDef("check", "plan").Choose) }, true, false},
-		{"order of branches of which one refuses", func(d *Definition) { slices.Reverse(d.moveDef("draft", "submit").Choose) }, true, true},
+		{"order of branches", func(d *Definition) { slices.Reverse(d.transitionDef("check", "plan").Choose) }, true, false},
+		{"order of branches of which one refuses", func(d *Definition) { slices.Reverse(d.transitionDef("draft", "submit").Choose) }, true, true},
 		{"order of guarded limits", func(d *Definition) { slices.Reverse(d.Timers[0].Within.Limits) }, true, false},
 
 		{"limit", func(d *Definition) { d.stateDef("sign").Within = within("8 days") }, true, false},
 		{"limit of another kind", func(d *Definition) { d.stateDef("sign").Within = within("7 working days") }, true, false},
 		{"cut-off", func(d *Definition) { d.stateDef("sign").Within = within("7 days cut-off 15:00") }, true, false},
 		{"warning", func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 51 }, true, false},
-		{"at_most", func(d *Definition) { d.moveDef("sign", "send_back").AtMost = 3 }, true, false},
+		{"at_most", func(d *Definition) { d.transitionDef("sign", "send_back").AtMost = 3 }, true, false},
 		{"at_most of the loop policy", func(d *Definition) { d.LoopPolicy.AtMost = 3 }, true, false},
 		{"by", func(d *Definition) { d.Open.By = d.Open.By[:1] }, true, false},
-		{"not_by", func(d *Definition) { d.moveDef("sign", "sign").NotBy = nil }, true, false},
-		{"needs", func(d *Definition) { d.moveDef("supplement", "supplied").Needs[0].Optional = true }, true, false},
+		{"not_by", func(d *Definition) { d.transitionDef("sign", "sign").NotBy = nil }, true, false},
+		{"needs", func(d *Definition) { d.transitionDef("supplement", "supplied").Needs[0].Optional = true }, true, false},
 		{"issues", func(d *Definition) { d.Open.Issues = nil }, true, false},
-		{"sends_back", func(d *Definition) { d.moveDef("sign", "send_back").SendsBack = false }, true, false},
+		{"sends_back", func(d *Definition) { d.transitionDef("sign", "send_back").SendsBack = false }, true, false},
 		{"outcome", func(d *Definition) { d.stateDef("lapsed").Outcome = Cancelled }, true, false},
 		{"waits_for", func(d *Definition) { d.stateDef("supplement").WaitsFor = WaitsForAgency }, true, false},
 		{"words of a stated wait replaced by a limit", func(d *Definition) { d.stateDef("collect").Within = within("1 year") }, true, true},
@@ -146,21 +146,21 @@ func sevenDays() *Definition {
 
 func TestAChildsNewVersionChangesNothing(t *testing.T) {
 	older, _ := Compile(permit(), children)
-	newer, faults := Compile(permit(), func(name string) *Definition {
+	newer, diags := Compile(permit(), func(name string) *Definition {
 		d := children(name)
 		d.Version = 2
 		return d
 	})
 	if newer == nil || newer.RulesHash != older.RulesHash || newer.TextsHash != older.TextsHash {
-		t.Errorf("changed, or faults %v", faults)
+		t.Errorf("changed, or faults %v", diags)
 	}
 }
 
 // sends_back on a move is the same as sends_back on each branch that has a destination.
 func TestWhereAReturnIsSaidIsOne(t *testing.T) {
 	of, each := permit(), permit()
-	of.moveDef("draft", "submit").SendsBack = true
-	each.moveDef("draft", "submit").Choose[1].SendsBack = true
+	of.transitionDef("draft", "submit").SendsBack = true
+	each.transitionDef("draft", "submit").Choose[1].SendsBack = true
 	if a, b := form(of), form(each); a.RulesHash != b.RulesHash {
 		t.Errorf("rules hashes differ; want them equal\nsends_back on the move:\n%s\non its branch:\n%s", a.Canonical(), b.Canonical())
 	}
@@ -284,9 +284,9 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 // edition, not a new golden file.
 func TestGoldenHashes(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
-		m, faults := Compile(d, children)
+		m, diags := Compile(d, children)
 		if m == nil {
-			t.Fatalf("Compile gave no machine: %v", faults)
+			t.Fatalf("Compile gave no machine: %v", diags)
 		}
 		got := "rules_hash " + m.RulesHash + "\ntexts_hash " + m.TextsHash + "\n" + string(m.Canonical()) + "\n" + string(m.Texts()) + "\n"
 		path := filepath.Join("testdata", "hashes", d.Name+".golden")

@@ -33,8 +33,8 @@ type Step struct {
 
 // Link is a branch of a move that leads to another state.
 type Link struct {
-	// Move is the move that has the branch.
-	Move *Move
+	// Transition is the move that has the branch.
+	Transition *Transition
 	// To is the state that the branch leads to. It may be final.
 	To *State
 	// SendsBack reports whether the branch is a return.
@@ -159,14 +159,14 @@ func (f *pathFinder) add(chain []*State, next *State) {
 // linksFrom returns the links of a state, in the order that [Step] describes.
 func (f *pathFinder) linksFrom(state *State) []Link {
 	var links []Link
-	for _, written := range f.def.State(state.Name).Moves {
-		links = append(links, linksOf(f.machine, state.Move(written.Event))...)
+	for _, written := range f.def.State(state.Name).Transitions {
+		links = append(links, linksOf(f.machine, state.Transition(written.Event))...)
 	}
 
 	for _, written := range f.def.Everywhere {
 		// The move is missing from final states and from those that it excepts, which may have their own for its event.
-		if move := state.Move(written.Event); move != nil && move.everywhere {
-			links = append(links, linksOf(f.machine, move)...)
+		if transition := state.Transition(written.Event); transition != nil && transition.everywhere {
+			links = append(links, linksOf(f.machine, transition)...)
 		}
 	}
 	return links
@@ -175,19 +175,19 @@ func (f *pathFinder) linksFrom(state *State) []Link {
 // linksOf returns the links of a move. The branch without a condition is taken for the usual one, so it comes first.
 // If the move only chooses an ending, that branch is instead taken for what remains when the full result was not
 // reached, such as a grant in part, and the order of the file is kept.
-func linksOf(m *Machine, move *Move) []Link {
+func linksOf(m *Machine, transition *Transition) []Link {
 	// NextOpenState is nil for a reissue too, although that leads back to work.
-	choosesEnding := m.NextOpenState(move) == nil && move.Event != ReissueEvent
+	choosesEnding := m.NextOpenState(transition) == nil && transition.Event != ReissueEvent
 
 	var links []Link
-	for i := range move.Branches {
-		branch := &move.Branches[i]
+	for i := range transition.Branches {
+		branch := &transition.Branches[i]
 		to := m.State(branch.To)
 		if to == nil { // the branch stays or refuses
 			continue
 		}
 
-		link := Link{Move: move, To: to, SendsBack: branch.SendsBack, asksForDocuments: asksForDocuments(move, branch)}
+		link := Link{Transition: transition, To: to, SendsBack: branch.SendsBack, asksForDocuments: asksForDocuments(transition, branch)}
 		if branch.When == nil && !choosesEnding {
 			links = slices.Insert(links, 0, link)
 		} else {

@@ -27,26 +27,26 @@ states:
     owner: clerk
     duty: Check
     within: 1 working day
-    moves:
+    transitions:
       query: {title: Query, needs: [reason, lacks], at_most: 1, to: wait}
       object: {title: Object, to: draft_refusal}
       pass: {title: Pass, choose: [{when: data.is_large, to: visit}, {to: sign}]}
       grant: {title: Grant at once, to: granted}
-  wait: {owner: clerk, duty: Wait, waits_for: applicant, within: 9 days, moves: {bring: {title: Bring, to: sign}}}
-  visit: {owner: clerk, duty: Visit, within: 1 working day, moves: {report: {title: Report, to: sign}}}
-  draft_refusal: {owner: clerk, duty: Draft, within: 1 working day, moves: {submit: {title: Submit, to: sign_refusal}}}
+  wait: {owner: clerk, duty: Wait, waits_for: applicant, within: 9 days, transitions: {bring: {title: Bring, to: sign}}}
+  visit: {owner: clerk, duty: Visit, within: 1 working day, transitions: {report: {title: Report, to: sign}}}
+  draft_refusal: {owner: clerk, duty: Draft, within: 1 working day, transitions: {submit: {title: Submit, to: sign_refusal}}}
   sign_refusal:
     owner: clerk
     duty: Sign the refusal
     within: 1 working day
-    moves:
+    transitions:
       send_back: {title: Send back, sends_back: true, needs: [reason], to: check}
       refuse: {title: Refuse, needs: [reason], to: refused}
   sign:
     owner: clerk
     duty: Sign
     within: 1 working day
-    moves: {sign: {title: Sign, choose: [{when: data.is_large, to: granted}, {to: granted_in_part}]}}
+    transitions: {sign: {title: Sign, choose: [{when: data.is_large, to: granted}, {to: granted_in_part}]}}
   granted_in_part: {title: Granted in part, outcome: done}
   granted: {title: Granted, outcome: done}
   refused: {title: Refused, outcome: refused}
@@ -54,9 +54,9 @@ states:
 `
 
 func TestPathsFollowTheOrderOfTheFile(t *testing.T) {
-	machine, def, faults := source.Procedure("winding.yaml", []byte(winding), nil)
+	machine, def, diags := source.Procedure("winding.yaml", []byte(winding), nil)
 	if machine == nil {
-		t.Fatalf("Procedure gave no machine: %v", faults)
+		t.Fatalf("Procedure gave no machine: %v", diags)
 	}
 	paths := procedure.NewPaths(machine, def)
 
@@ -88,13 +88,13 @@ func TestPathsFollowTheOrderOfTheFile(t *testing.T) {
 func TestTheUsualBranchOfAReissueComesFirst(t *testing.T) {
 	const reissue = "      reissue: {title: Reissue, choose: [{when: data.is_large, to: visit}, {to: sign}]}\n"
 	file := strings.Replace(winding, "      grant:", reissue+"      grant:", 1)
-	machine, def, faults := source.Procedure("winding.yaml", []byte(file), nil)
+	machine, def, diags := source.Procedure("winding.yaml", []byte(file), nil)
 	if machine == nil {
-		t.Fatalf("Procedure gave no machine: %v", faults)
+		t.Fatalf("Procedure gave no machine: %v", diags)
 	}
 
 	links := procedure.NewPaths(machine, def)[0].Steps[0].Links
-	first := slices.IndexFunc(links, func(l procedure.Link) bool { return l.Move.Event == procedure.ReissueEvent })
+	first := slices.IndexFunc(links, func(l procedure.Link) bool { return l.Transition.Event == procedure.ReissueEvent })
 	if to := links[first].To.Name; to != "sign" {
 		t.Errorf("its first link leads to %s", to)
 	}

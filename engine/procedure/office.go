@@ -13,13 +13,13 @@ import (
 
 // OfficeStepDef is an [OfficeStep] as written in the file.
 type OfficeStepDef struct {
-	Name    string       // its key under steps
-	Title   i18n.Text    // key title
-	Owner   string       // key owner; "" stands for an officer
-	Duty    i18n.Text    // key duty
-	Within  AllowanceDef // key within
-	Needs   []Need       // key needs
-	Decides bool         // key decides
+	Name    string    // its key under steps
+	Title   i18n.Text // key title
+	Owner   string    // key owner; "" stands for an officer
+	Duty    i18n.Text // key duty
+	Within  BudgetDef // key within
+	Needs   []Need    // key needs
+	Decides bool      // key decides
 }
 
 // OfficeStep is a step that another office does while a case is in a state with at. It becomes a state of that state's
@@ -29,7 +29,7 @@ type OfficeStep struct {
 	Title   i18n.Text // defaults to the duty
 	Owner   string    // the role in that office, which the asking district does not bind
 	Duty    i18n.Text // what the owner has to do
-	Within  Allowance // its published time; without limits, it has what is left of the request's
+	Within  Budget    // its published time; without limits, it has what is left of the request's
 	Needs   []Need    // what the move that ends it carries
 	Decides bool      // later steps can only go on, and no longer offer the state's other moves
 }
@@ -57,10 +57,10 @@ func (s *State) Request() *Child {
 	return find(s.Opens, func(child Child) bool { return child.IsSteps() })
 }
 
-// IsOfficeMove reports whether a move of the state is made by the office that its at names.
-func (s *State) IsOfficeMove(move *Move) bool {
+// IsOfficeTransition reports whether a move of the state is made by the office that its at names.
+func (s *State) IsOfficeTransition(transition *Transition) bool {
 	request := s.Request()
-	return request != nil && slices.Contains(request.Answers, move.Event)
+	return request != nil && slices.Contains(request.Answers, transition.Event)
 }
 
 // OfficeTitle returns the title of the role or field that an at names.
@@ -98,18 +98,18 @@ func (d *Definition) isAtField(at string) bool {
 	return findNamed(d.Roles, at) == nil && d.field(at) != nil
 }
 
-// officeMoves returns the moves that the office of a state with at makes, in the order of the file. They are the
+// officeTransitions returns the moves that the office of a state with at makes, in the order of the file. They are the
 // holder's moves that the state itself declares, and that leave it.
-func (s *StateDef) officeMoves() []*MoveDef {
-	var moves []*MoveDef
-	for i := range s.Moves {
-		move := &s.Moves[i]
-		isHolders := len(move.By) == 0 || slices.Contains(move.By, ByHolder)
-		if isHolders && move.After == nil && len(move.destinations()) > 0 {
-			moves = append(moves, move)
+func (s *StateDef) officeTransitions() []*TransitionDef {
+	var transitions []*TransitionDef
+	for i := range s.Transitions {
+		transition := &s.Transitions[i]
+		isForAssignee := len(transition.By) == 0 || slices.Contains(transition.By, ByAssignee)
+		if isForAssignee && transition.After == nil && len(transition.destinations()) > 0 {
+			transitions = append(transitions, transition)
 		}
 	}
-	return moves
+	return transitions
 }
 
 // buildOffice completes a state with at. For its own district, it is a wait for that office, which gets a request.
@@ -123,21 +123,21 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 			Title:   cmp.Or(step.Title, step.Duty),
 			Owner:   cmp.Or(step.Owner, RankOfficer),
 			Duty:    step.Duty,
-			Within:  c.buildAllowance(path+".steps."+step.Name+".within", step.Within),
+			Within:  c.buildBudget(path+".steps."+step.Name+".within", step.Within),
 			Needs:   sortedNeeds(step.Needs),
 			Decides: step.Decides,
 		})
 	}
 
-	moves := def.officeMoves()
-	if len(moves) == 0 { // reported as C34 or C06
+	transitions := def.officeTransitions()
+	if len(transitions) == 0 { // reported as C34 or C06
 		return
 	}
 
 	// The office supplies what its moves need, so the request returns those values to the case, each of them once.
 	var returns []Pair
-	for _, move := range moves {
-		for _, need := range move.allNeeds() {
+	for _, transition := range transitions {
+		for _, need := range transition.allNeeds() {
 			// The reason is no field. It comes with the entry that ends the request.
 			if need.Name != NeedReason && !fillsName(returns, need.Name) {
 				returns = append(returns, Pair{To: need.Name, From: need.Name})
@@ -145,7 +145,7 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 		}
 	}
 
-	answers := mapSlice(moves, func(move *MoveDef) string { return move.Event })
+	answers := mapSlice(transitions, func(transition *TransitionDef) string { return transition.Event })
 	// The first is the move that the last step makes. The order of the others in the file must not matter.
 	slices.Sort(answers[1:])
 
@@ -163,7 +163,7 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 }
 
 // allNeeds returns the needs of a move and of all its branches. An office cannot know which branch the case will take.
-func (m *MoveDef) allNeeds() []Need {
+func (m *TransitionDef) allNeeds() []Need {
 	needs := m.Needs
 	for _, branch := range m.Choose {
 		needs = MergeNeeds(needs, branch.Needs)
@@ -188,7 +188,7 @@ func MergeNeeds(needs, more []Need) []Need {
 //
 //i18n:keep stored
 func (d *Definition) deriveSteps(state *StateDef) *Definition {
-	run := stepRun{parent: d, steps: state.Steps, answers: state.officeMoves()}
+	run := stepRun{parent: d, steps: state.Steps, answers: state.officeTransitions()}
 	// A state that lists no steps is one step for the office, which is named after the move that it ends with.
 	if len(run.steps) == 0 {
 		onward := run.answers[0].Event
@@ -197,9 +197,9 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 
 	// nominalLimit takes the first of these that has a length, so a state without a time of its own falls back on the
 	// deadlines of its case. Periods are left out, because they are nobody's due date.
-	allowances := []AllowanceDef{state.Within}
+	budgets := []BudgetDef{state.Within}
 	for _, timer := range sortedByName(d.deadlines(), func(k TimerDef) string { return k.Name }) {
-		allowances = append(allowances, timer.Within)
+		budgets = append(budgets, timer.Within)
 	}
 
 	// The texts of the state may speak for the asking case, as "Waiting for …" does, so a step's duty is preferred.
@@ -213,7 +213,7 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 		title:       title,
 		openTitle:   i18n.Text{VI: "Chuyển hồ sơ đến", EN: "Pass the case on"},
 		recallTitle: i18n.Text{VI: "Thu hồi hồ sơ", EN: "Recall"},
-		within:      nominalLimit(allowances...),
+		within:      nominalLimit(budgets...),
 		with:        d.everything(),
 	}
 	for i := range run.steps {
@@ -232,7 +232,7 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 }
 
 // outcomeOf returns how a request ends that chooses a move of its case. A return leaves the work undone.
-func outcomeOf(answer *MoveDef) Outcome {
+func outcomeOf(answer *TransitionDef) Outcome {
 	refuses := func(b BranchDef) bool { return slices.Contains(b.Issues, Refusal) }
 	switch {
 	case answer.sendsBack():
@@ -248,13 +248,13 @@ func outcomeOf(answer *MoveDef) Outcome {
 func DropRepeatedTitles(states []StateDef, events []string) {
 	titled := map[string]bool{}
 	for _, state := range states {
-		for i := range state.Moves {
-			move := &state.Moves[i]
-			isSelected := events == nil || slices.Contains(events, move.Event)
-			if isSelected && titled[move.Event] {
-				move.Title = i18n.Text{}
+		for i := range state.Transitions {
+			transition := &state.Transitions[i]
+			isSelected := events == nil || slices.Contains(events, transition.Event)
+			if isSelected && titled[transition.Event] {
+				transition.Title = i18n.Text{}
 			}
-			titled[move.Event] = true
+			titled[transition.Event] = true
 		}
 	}
 }
@@ -262,20 +262,20 @@ func DropRepeatedTitles(states []StateDef, events []string) {
 // stepRun is a run of steps on its way through the template.
 type stepRun struct {
 	parent  *Definition
-	steps   []OfficeStepDef // at least one
-	answers []*MoveDef      // the moves of the case that the office makes; ending the last step makes the first
+	steps   []OfficeStepDef  // at least one
+	answers []*TransitionDef // the moves of the case that the office makes; ending the last step makes the first
 }
 
 // state returns the state of step i.
 func (r *stepRun) state(i int) StateDef {
 	step := r.steps[i]
 	state := StateDef{
-		Name:   step.Name,
-		Title:  step.Title,
-		Owner:  r.owner(i).Name,
-		Duty:   step.Duty,
-		Within: r.share(i),
-		Moves:  []MoveDef{r.forward(i)},
+		Name:        step.Name,
+		Title:       step.Title,
+		Owner:       r.owner(i).Name,
+		Duty:        step.Duty,
+		Within:      r.share(i),
+		Transitions: []TransitionDef{r.forward(i)},
 	}
 
 	// Once an earlier step has decided, this one can only pass the work on, as when a clerk seals a decision.
@@ -284,10 +284,10 @@ func (r *stepRun) state(i int) StateDef {
 		return state
 	}
 
-	state.Moves = append(state.Moves, r.sendBack(i)...)
+	state.Transitions = append(state.Transitions, r.sendBack(i)...)
 	// The first answer is given by finishing the last step. Any other can be given here, and ends the request at once.
 	for _, answer := range r.answers[1:] {
-		state.Moves = append(state.Moves, MoveDef{
+		state.Transitions = append(state.Transitions, TransitionDef{
 			Event: answer.Event,
 			Title: r.parent.eventTitle(answer.Event),
 			Needs: answer.allNeeds(),
@@ -318,12 +318,12 @@ func (r *stepRun) rank(i int) string {
 
 // share returns the time of step i as a share of the request's limit. If the steps' times depend on conditions, each
 // condition has its own shares.
-func (r *stepRun) share(i int) AllowanceDef {
+func (r *stepRun) share(i int) BudgetDef {
 	if len(r.steps[i].Within.Limits) == 0 { // a step without a published time has what is left of the request's
-		return AllowanceDef{Limits: []LimitDef{{Limit: sla.Limit{IsRest: true}}}}
+		return BudgetDef{Limits: []LimitDef{{Limit: sla.Limit{IsRest: true}}}}
 	}
 
-	var shares AllowanceDef
+	var shares BudgetDef
 	for column, when := range conditionsOf(r.steps) {
 		var sum int64
 		for _, step := range r.steps {
@@ -380,24 +380,24 @@ func ForwardTitle(step i18n.Text, i int) i18n.Text {
 }
 
 // forward returns the move that ends step i. That of the last step makes the case's onward move.
-func (r *stepRun) forward(i int) MoveDef {
+func (r *stepRun) forward(i int) TransitionDef {
 	step := r.steps[i]
-	move := MoveDef{Event: step.Name, Title: ForwardTitle(cmp.Or(step.Title, step.Duty), i), Needs: step.Needs}
+	transition := TransitionDef{Event: step.Name, Title: ForwardTitle(cmp.Or(step.Title, step.Duty), i), Needs: step.Needs}
 
-	isOtherAnswer := slices.ContainsFunc(r.answers[1:], func(answer *MoveDef) bool { return answer.Event == step.Name })
+	isOtherAnswer := slices.ContainsFunc(r.answers[1:], func(answer *TransitionDef) bool { return answer.Event == step.Name })
 	if IsReservedEvent(step.Name) || isOtherAnswer {
-		move.Event += "_done"
+		transition.Event += "_done"
 	}
 
 	if i+1 < len(r.steps) {
-		move.To = r.steps[i+1].Name
-		return move
+		transition.To = r.steps[i+1].Name
+		return transition
 	}
 
 	onward := r.answers[0]
-	move.To = answerPrefix + onward.Event
-	move.Needs = MergeNeeds(move.Needs, slices.DeleteFunc(slices.Clone(onward.allNeeds()), r.isCollectedEarlier))
-	return move
+	transition.To = answerPrefix + onward.Event
+	transition.Needs = MergeNeeds(transition.Needs, slices.DeleteFunc(slices.Clone(onward.allNeeds()), r.isCollectedEarlier))
+	return transition
 }
 
 // isCollectedEarlier reports whether a step before the last satisfies a need of the case's onward move. A reason is
@@ -412,19 +412,19 @@ func (r *stepRun) isCollectedEarlier(need Need) bool {
 // step, if there is one. Those two ranks review or sign what an officer has drafted, so no other has the move.
 //
 //i18n:keep stored
-func (r *stepRun) sendBack(i int) []MoveDef {
+func (r *stepRun) sendBack(i int) []TransitionDef {
 	if rank := r.rank(i); rank != RankHead && rank != RankSigner {
 		return nil
 	}
 
 	// The request's events are named after the steps and the other answers, and this move must not clash with one.
 	isTaken := func(event string) bool {
-		return slices.ContainsFunc(r.answers[1:], func(answer *MoveDef) bool { return answer.Event == event }) ||
+		return slices.ContainsFunc(r.answers[1:], func(answer *TransitionDef) bool { return answer.Event == event }) ||
 			slices.ContainsFunc(r.steps, func(step OfficeStepDef) bool { return step.Name == event })
 	}
 	for earlier, step := range slices.Backward(r.steps[:i]) {
 		if r.rank(earlier) == RankOfficer {
-			return []MoveDef{{
+			return []TransitionDef{{
 				Event:     freeName("send_back", isTaken),
 				Title:     i18n.Text{VI: "Trả lại để sửa", EN: "Send back"},
 				Needs:     []Need{{Name: NeedReason}},

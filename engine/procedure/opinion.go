@@ -100,8 +100,8 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 		Name:   "asked",
 		Owner:  role.Name,
 		Duty:   i18n.Text{VI: "Nghiên cứu, cho ý kiến", EN: "Study the request and give an opinion"},
-		Within: AllowanceDef{Limits: []LimitDef{{Limit: within}}},
-		Moves: []MoveDef{
+		Within: BudgetDef{Limits: []LimitDef{{Limit: within}}},
+		Transitions: []TransitionDef{
 			{
 				Event: "agree",
 				Title: i18n.Text{VI: "Đồng ý", EN: "Agree"},
@@ -124,7 +124,7 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 	// Silence ends in a state of its own, so that it can be told from an agreement that somebody gave. Without the
 	// key silence, an unanswered opinion stays open past its limit.
 	if child.Silence == silenceAgrees {
-		asked.Moves = append(asked.Moves, MoveDef{
+		asked.Transitions = append(asked.Transitions, TransitionDef{
 			Event: "silence",
 			Title: i18n.Text{VI: "Hết hạn không trả lời, coi như đồng ý", EN: "Silence is agreement"},
 			After: &Trigger{Kind: TriggerExpiry},
@@ -154,11 +154,11 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	switch {
 	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", child.Within.isSet()):
-		c.fault("C34 incomplete", path)
+		c.addError("C34 incomplete", path)
 	case len(child.Returns) > 0: // the template has no fields of its own to return
-		c.fault("C34 opinion", path+".returns")
+		c.addError("C34 opinion", path+".returns")
 	case !child.asksLike(c.def.child(child.Name)): // the procedure is derived from the first declaration
-		c.fault("C34 differs", path, child.Name)
+		c.addError("C34 differs", path, child.Name)
 	}
 
 	// The switch above has reported a missing at, and the parser an unreadable one.
@@ -167,9 +167,9 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	}
 	// Unlike a waiting state, an opinion cannot give a reason instead of a limit.
 	if child.Within.isSet() && len(child.Within.Limits) == 0 {
-		c.fault("C04", path+".within", "within", wantLimit)
+		c.addError("C04", path+".within", "within", wantLimit)
 	}
-	c.checkAllowance(path+".within", child.Within, c.checkLimit)
+	c.checkBudget(path+".within", child.Within, c.checkLimit)
 	if child.Silence != "" {
 		checkOneOf(c, path+".silence", child.Silence, []string{silenceAgrees})
 	}
@@ -183,9 +183,9 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		// The template has a document named opinion, and the engine gives the keys of an input a meaning of their own.
 		switch {
 		case pair.To == opinionDocument || IsReservedKey(pair.To):
-			c.fault("C10 reserved", at)
+			c.addError("C10 reserved", at)
 		case fillsName(child.With[:i], pair.To): // an earlier pair declares the same name
-			c.fault("C10", at)
+			c.addError("C10", at)
 		}
 	}
 }

@@ -4,9 +4,9 @@ import "slices"
 
 // LeadsTo reports whether a case can get from its opening to a state by making only the moves that
 // mayMake accepts. Guards are ignored.
-func (m *Machine) LeadsTo(state string, mayMake func(from *State, move *Move) bool) bool {
+func (m *Machine) LeadsTo(state string, mayMake func(from *State, transition *Transition) bool) bool {
 	g := newGraph(m)
-	isAllowed := func(e edge) bool { return mayMake(g.states[e.from], e.move) }
+	isAllowed := func(e edge) bool { return mayMake(g.states[e.from], e.transition) }
 	reached := g.reach(g.starts(), isAllowed)
 
 	target := slices.Index(m.States, m.State(state))
@@ -15,14 +15,14 @@ func (m *Machine) LeadsTo(state string, mayMake func(from *State, move *Move) bo
 
 // Ahead returns the states that a case can reach from the given state, including that state, by
 // making only the moves that mayMake accepts and without being sent back. Guards are ignored.
-func (m *Machine) Ahead(state string, mayMake func(from *State, move *Move) bool) (ahead []*State) {
+func (m *Machine) Ahead(state string, mayMake func(from *State, transition *Transition) bool) (ahead []*State) {
 	start := slices.Index(m.States, m.State(state))
 	if start < 0 {
 		return nil
 	}
 
 	g := newGraph(m)
-	isAllowed := func(e edge) bool { return !e.branch.SendsBack && mayMake(g.states[e.from], e.move) }
+	isAllowed := func(e edge) bool { return !e.branch.SendsBack && mayMake(g.states[e.from], e.transition) }
 	for s, isReached := range g.reach([]int{start}, isAllowed) {
 		if isReached {
 			ahead = append(ahead, g.states[s])
@@ -34,9 +34,9 @@ func (m *Machine) Ahead(state string, mayMake func(from *State, move *Move) bool
 // IsOnward reports whether a branch of a move takes a case towards its result or, if the case is on the way to a
 // refusal already, towards that. Staying, sending the case back and asking for documents are not onward. from is the
 // state of the case, or nil for the opening. Guards are ignored.
-func (m *Machine) IsOnward(from *State, move *Move, b *Branch) bool {
+func (m *Machine) IsOnward(from *State, transition *Transition, b *Branch) bool {
 	to := m.State(b.To)
-	if to == nil || b.SendsBack || asksForDocuments(move, b) {
+	if to == nil || b.SendsBack || asksForDocuments(transition, b) {
 		return false
 	}
 
@@ -48,10 +48,10 @@ func (m *Machine) IsOnward(from *State, move *Move, b *Branch) bool {
 }
 
 // asksForDocuments reports whether a branch of a move is a request for documents.
-func asksForDocuments(move *Move, b *Branch) bool {
+func asksForDocuments(transition *Transition, b *Branch) bool {
 	isLacks := func(n Need) bool { return n.Name == NeedLacks }
-	return slices.ContainsFunc(move.Needs, isLacks) || slices.ContainsFunc(b.Needs, isLacks) ||
-		slices.Contains(move.Issues, SupplementRequest) || slices.Contains(b.Issues, SupplementRequest)
+	return slices.ContainsFunc(transition.Needs, isLacks) || slices.ContainsFunc(b.Needs, isLacks) ||
+		slices.Contains(transition.Issues, SupplementRequest) || slices.Contains(b.Issues, SupplementRequest)
 }
 
 // LeadsToResult reports whether a case in a state can get its result without being sent back. Guards are ignored.
@@ -70,8 +70,8 @@ func (m *Machine) leadsToResult(state *State, seen map[string]bool) bool {
 		return true
 	}
 
-	for _, move := range state.Moves {
-		for _, branch := range move.Branches {
+	for _, transition := range state.Transitions {
+		for _, branch := range transition.Branches {
 			if !branch.SendsBack && m.leadsToResult(m.State(branch.To), seen) {
 				return true
 			}
@@ -106,11 +106,11 @@ func (m *Machine) passesToChild(name string) bool {
 
 // Separates reports whether whoever made an event is barred from some move (not_by).
 func (m *Machine) Separates(event string) bool {
-	return slices.ContainsFunc(m.transitions(), func(t transition) bool { return slices.Contains(t.move.NotBy, event) })
+	return slices.ContainsFunc(m.arcs(), func(t arc) bool { return slices.Contains(t.transition.NotBy, event) })
 }
 
 // Equal reports whether two allowances have the same limits under the same conditions.
-func (a Allowance) Equal(o Allowance) bool {
+func (a Budget) Equal(o Budget) bool {
 	return slices.EqualFunc(a.Limits, o.Limits, func(x, y GuardedLimit) bool {
 		return x.Limit == y.Limit && x.When.source() == y.When.source()
 	})

@@ -20,7 +20,7 @@ func lim(s string) sla.Limit {
 	return sla.Limit{Limit: l}
 }
 
-func within(s string) AllowanceDef { return AllowanceDef{Limits: []LimitDef{{Limit: lim(s)}}} }
+func within(s string) BudgetDef { return BudgetDef{Limits: []LimitDef{{Limit: lim(s)}}} }
 
 func needs(names ...string) []Need {
 	var list []Need
@@ -61,19 +61,19 @@ func permit() *Definition {
 		},
 		Timers: []TimerDef{
 			{Name: "legal", Title: t2("Time limit"), Basis: []string{"Điều 102 khoản 1"},
-				Within: AllowanceDef{Limits: []LimitDef{{When: "data.remote", Limit: lim("45 days")}, {Limit: lim("30 days")}}},
+				Within: BudgetDef{Limits: []LimitDef{{When: "data.remote", Limit: lim("45 days")}, {Limit: lim("30 days")}}},
 				Starts: []string{"check"}, Stops: []string{"collect"}, PausedIn: []string{"supplement"},
 				WarnAt: []sla.Warning{{Percent: 50}, {Limit: lim("3 days").Limit}, {Limit: lim("5 days").Limit, After: true}}},
 			{Name: "whole", Title: t2("Whole"), Basis: []string{"Điều 1"}, Within: within("12 months"), Stops: []string{"collect"}},
 		},
-		Open: &MoveDef{
+		Open: &TransitionDef{
 			Title:  t2("Submit"),
 			By:     []string{"applicant", "one_stop"},
 			Needs:  needs("application", "drawings", "owner_name", "floors", "remote", "area_note?"),
 			Issues: []IssuedDocument{Receipt},
 			To:     "check",
 		},
-		Everywhere: []MoveDef{
+		Everywhere: []TransitionDef{
 			{Event: "withdraw", Title: t2("Withdraw"), By: []string{"one_stop", "applicant"}, Except: []string{"collect"}, To: "withdrawn"},
 			{
 				Event:    "suspend",
@@ -88,7 +88,7 @@ func permit() *Definition {
 		States: []StateDef{
 			{Name: "check", Owner: "appraiser", Duty: t2("Check"), Within: within("4 days"),
 				WarnAt: []sla.Warning{{Limit: lim("1 day").Limit}}, ForwardTo: []string{"expert"},
-				Moves: []MoveDef{
+				Transitions: []TransitionDef{
 					{
 						Event:  "request_supplement",
 						Title:  t2("Request supplement"),
@@ -112,13 +112,13 @@ func permit() *Definition {
 					{Event: "apologise", Title: t2("Apologise"), Needs: needs("reason", "promised"), AtMost: 1, Issues: []IssuedDocument{Apology}},
 				}},
 			{Name: "supplement", Owner: "one_stop", Duty: t2("Follow up"), WaitsFor: WaitsForApplicant, Within: within("90 days"),
-				Moves: []MoveDef{
+				Transitions: []TransitionDef{
 					{Event: "supplied", Title: t2("Supplied"), By: []string{"applicant", "one_stop"}, Needs: needs("drawings"), To: "check"},
 					{Event: "lapse", Title: t2("Lapse"), After: &Trigger{Kind: TriggerExpiry}, Issues: []IssuedDocument{Notice}, To: "lapsed"},
 				}},
 			{Name: "inspect", Owner: "appraiser", Duty: t2("Inspect"), WaitsFor: WaitsForDate,
-				Within: AllowanceDef{Limits: []LimitDef{{Limit: sla.Limit{Until: "inspect_on"}}}},
-				Moves: []MoveDef{
+				Within: BudgetDef{Limits: []LimitDef{{Limit: sla.Limit{Until: "inspect_on"}}}},
+				Transitions: []TransitionDef{
 					{Event: "move_date", Title: t2("Move the date"), Needs: needs("reason", "inspect_on"), AtMost: 1},
 					{Event: "inspected", Title: t2("Inspected"), To: "draft"},
 					{Event: "missed", Title: t2("Missed"), After: &Trigger{Kind: TriggerExpiry}, To: "draft"},
@@ -126,18 +126,18 @@ func permit() *Definition {
 			{Name: "consult", Owner: "appraiser", Duty: t2("Consult"), WaitsFor: WaitsForChild, Within: within("12 days"),
 				Opens: []ChildDef{{Name: "fire", Procedure: "consultation", At: "fire_police", When: "data.floors > 8",
 					With: []Pair{{"question", "application"}}, Returns: []Pair{{"area_note", "reply"}}}},
-				Moves: []MoveDef{
+				Transitions: []TransitionDef{
 					{Event: "answered", Title: t2("Answered"), After: &Trigger{Kind: TriggerAllChildren}, To: "draft"},
 					{Event: "go_on", Title: t2("Go on"), After: &Trigger{Kind: TriggerLimit, Limit: lim("10 days")}, To: "draft"},
 				}},
 			{Name: "draft", Owner: "appraiser", Duty: t2("Draft"), Within: within("2 days"),
-				Moves: []MoveDef{
+				Transitions: []TransitionDef{
 					{Event: "submit", Title: t2("Submit for signature"), Needs: needs("draft_result", "proposal"), Choose: []BranchDef{
 						{When: "data.proposal == 'grant' && 'refused' in outcomes", Refuse: t2("An agency objected")}, {To: "sign"}}},
 					{Event: "escalate", Title: t2("Escalate"), After: &Trigger{Kind: TriggerExpiryOf, Timer: "legal"}, To: "sign"},
 				}},
 			{Name: "sign", Owner: "signer", Duty: t2("Sign"), Within: within("2 days"),
-				Moves: []MoveDef{
+				Transitions: []TransitionDef{
 					{Event: "sign", Title: t2("Sign"), NotBy: []string{"submit"}, Choose: []BranchDef{
 						{When: "has(data.proposal) && data.proposal == 'grant'", To: "collect"},
 						{Needs: needs("reason"), Issues: []IssuedDocument{Refusal}, To: "refused"},
@@ -145,8 +145,8 @@ func permit() *Definition {
 					{Event: "send_back", Title: t2("Send back"), Needs: needs("reason"), SendsBack: true, AtMost: 2, To: "draft"},
 				}},
 			{Name: "collect", Title: t2("Collecting"), Owner: "one_stop", Duty: t2("Hand over"),
-				WaitsFor: WaitsForApplicant, Within: AllowanceDef{Reason: t2("At any time")},
-				Moves: []MoveDef{{Event: "give_result", Title: t2("Give result"), Issues: []IssuedDocument{Result}, To: "granted"}}},
+				WaitsFor: WaitsForApplicant, Within: BudgetDef{Reason: t2("At any time")},
+				Transitions: []TransitionDef{{Event: "give_result", Title: t2("Give result"), Issues: []IssuedDocument{Result}, To: "granted"}}},
 			{Name: "granted", Title: t2("Granted"), Outcome: Done},
 			{Name: "refused", Title: t2("Refused"), Outcome: Refused},
 			{Name: "withdrawn", Title: t2("Withdrawn"), Outcome: Withdrawn},
@@ -163,9 +163,9 @@ func consultation() *Definition {
 		Roles:     []Named{{"agency", t2("Agency")}},
 		Documents: []Document{{Name: "question", Title: t2("Question")}},
 		Data:      []Field{{Name: "reply", Type: String, Title: t2("Answer")}},
-		Open:      &MoveDef{Title: t2("Ask"), By: []string{"parent"}, Needs: needs("question"), To: "asked"},
+		Open:      &TransitionDef{Title: t2("Ask"), By: []string{"parent"}, Needs: needs("question"), To: "asked"},
 		States: []StateDef{
-			{Name: "asked", Owner: "agency", Duty: t2("Answer"), Within: within("12 days"), Moves: []MoveDef{
+			{Name: "asked", Owner: "agency", Duty: t2("Answer"), Within: within("12 days"), Transitions: []TransitionDef{
 				{Event: "answer", Title: t2("Answer"), Needs: needs("reply"), To: "answered"},
 				{Event: "object", Title: t2("Object"), Needs: needs("reason"), To: "objected"},
 				{Event: "withdraw", Title: t2("Withdraw"), By: []string{"parent"}, To: "withdrawn"},
@@ -186,7 +186,7 @@ func children(name string) *Definition {
 	return nil
 }
 
-// stateDef and moveDef find a part of a definition for a test to change.
+// stateDef and transitionDef find a part of a definition for a test to change.
 func (d *Definition) stateDef(name string) *StateDef {
 	for i := range d.States {
 		if d.States[i].Name == name {
@@ -196,11 +196,11 @@ func (d *Definition) stateDef(name string) *StateDef {
 	panic("no state " + name)
 }
 
-func (d *Definition) moveDef(state, event string) *MoveDef {
+func (d *Definition) transitionDef(state, event string) *TransitionDef {
 	s := d.stateDef(state)
-	for i := range s.Moves {
-		if s.Moves[i].Event == event {
-			return &s.Moves[i]
+	for i := range s.Transitions {
+		if s.Transitions[i].Event == event {
+			return &s.Transitions[i]
 		}
 	}
 	panic("no move " + event)
@@ -208,8 +208,8 @@ func (d *Definition) moveDef(state, event string) *MoveDef {
 
 func TestPermitHasNoFault(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
-		m, faults := Compile(d, children)
-		for _, f := range faults {
+		m, diags := Compile(d, children)
+		for _, f := range diags {
 			t.Errorf("Compile reported %v; want no fault", f)
 		}
 		if m == nil {

@@ -22,7 +22,7 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	renamed.States = mapSlice(m.States, func(old *State) *State {
 		state := *old
 		state.Name = rename(old.Name)
-		state.Moves = mapSlice(old.Moves, func(move *Move) *Move { return move.withStatesRenamed(rename) })
+		state.Transitions = mapSlice(old.Transitions, func(transition *Transition) *Transition { return transition.withStatesRenamed(rename) })
 		state.Opens = mapSlice(old.Opens, func(child Child) Child {
 			if child.IsSteps() { // a run of steps is named after its state; any other child has a name of its own
 				child.Name = state.Name
@@ -46,7 +46,7 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 }
 
 // withStatesRenamed returns a copy of the move whose destinations and guards use the new names.
-func (m *Move) withStatesRenamed(rename func(string) string) *Move {
+func (m *Transition) withStatesRenamed(rename func(string) string) *Transition {
 	renamed := *m
 	renamed.When = m.When.withStatesRenamed(rename)
 	renamed.Branches = mapSlice(m.Branches, func(branch Branch) Branch {

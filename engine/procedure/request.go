@@ -117,7 +117,7 @@ func (d *Definition) deriveRequest(parts requestParts) *Definition {
 		Classes:      d.Classes,
 		Roles:        parts.roles,
 		Documents:    parts.documents,
-		Open:         &MoveDef{Title: parts.openTitle, By: []string{ByParent}, To: parts.steps[0].Name},
+		Open:         &TransitionDef{Title: parts.openTitle, By: []string{ByParent}, To: parts.steps[0].Name},
 		States:       slices.Concat(parts.steps, parts.ends),
 	}
 	for _, pair := range parts.with {
@@ -158,7 +158,7 @@ func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 //
 //i18n:keep stored
 func (d *Definition) addRecall(title i18n.Text) {
-	recall := MoveDef{
+	recall := TransitionDef{
 		Event: freeName("recall", d.hasEvent),
 		Title: title,
 		By:    []string{ByParent},
@@ -166,7 +166,7 @@ func (d *Definition) addRecall(title i18n.Text) {
 	}
 	for i := range d.States {
 		if step := &d.States[i]; step.Outcome == "" {
-			step.Moves = append(step.Moves, recall)
+			step.Transitions = append(step.Transitions, recall)
 			recall.Title = i18n.Text{} // an event has its title at only one of its moves
 		}
 	}
@@ -183,7 +183,7 @@ func (d *Definition) addAnswerTimer(within sla.Limit) {
 		Name:   freeName("answer", d.hasState),
 		Title:  i18n.Text{VI: "Thời hạn trả lời", EN: "Time limit to answer"},
 		Basis:  d.Legal.Basis,
-		Within: AllowanceDef{Limits: []LimitDef{{Limit: within}}},
+		Within: BudgetDef{Limits: []LimitDef{{Limit: within}}},
 	}
 	// No percentage can be taken of a limit such as "same day" or one in months, so that gets no warning.
 	if allowsPercent(timer.Within.Limits) {
@@ -211,11 +211,11 @@ func (d *Definition) addNationalStatuses() {
 // nominalLimit returns the limit that the procedure of a request declares. The case chooses the real one when it asks,
 // and the request's opening records that. The nominal limit is the default of the first allowance whose default has a
 // length of its own, or else one working day.
-func nominalLimit(allowances ...AllowanceDef) sla.Limit {
-	for _, allowance := range allowances {
-		if count := len(allowance.Limits); count > 0 {
+func nominalLimit(budgets ...BudgetDef) sla.Limit {
+	for _, budget := range budgets {
+		if count := len(budget.Limits); count > 0 {
 			// This takes the published time of a share, and is zero for an until and for the rest of the total.
-			if length := allowance.Limits[count-1].Limit.Limit; length != (calendar.Limit{}) {
+			if length := budget.Limits[count-1].Limit.Limit; length != (calendar.Limit{}) {
 				return sla.Limit{Limit: length}
 			}
 		}
@@ -251,9 +251,9 @@ func (c *compiler) buildRequests() {
 
 			request, errors := compileRequest(c.def.Request(child.Name))
 			// The paths of a derived procedure are in no file, so the author is pointed at the declaration.
-			for _, fault := range errors {
-				fault.Path = child.path(state)
-				c.add(fault)
+			for _, diag := range errors {
+				diag.Path = child.path(state)
+				c.add(diag)
 			}
 			if request != nil { // nil after an error, which fails the parent too
 				c.m.Requests = append(c.m.Requests, request)
@@ -271,10 +271,10 @@ func (c *compiler) buildRequests() {
 }
 
 // compileRequest compiles a derived definition. It returns no warnings, because nobody can edit the template.
-func compileRequest(def *Definition) (*Machine, []Fault) {
+func compileRequest(def *Definition) (*Machine, []Diagnostic) {
 	derived := &compiler{def: def, children: func(string) *Definition { return nil }, isDerived: true}
-	machine, faults := derived.compile()
-	return machine, slices.DeleteFunc(faults, func(f Fault) bool { return f.Warning })
+	machine, diags := derived.compile()
+	return machine, slices.DeleteFunc(diags, func(f Diagnostic) bool { return f.Warning })
 }
 
 // path returns where the file declares a child of a state.

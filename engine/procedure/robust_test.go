@@ -18,15 +18,15 @@ func TestCompileTakesAnything(t *testing.T) {
 		for range rapid.IntRange(1, 12).Draw(t, "changes") {
 			spoil(t, reflect.ValueOf(d).Elem(), odd)
 		}
-		m, faults := Compile(d, children)
-		if (m == nil) != hasErrors(faults) {
-			t.Fatalf("machine %v, faults\n%s", m != nil, brief(faults))
+		m, diags := Compile(d, children)
+		if (m == nil) != hasErrors(diags) {
+			t.Fatalf("machine %v, faults\n%s", m != nil, brief(diags))
 		}
 		_, again := Compile(d, children)
-		if brief(faults) != brief(again) {
-			t.Fatalf("first\n%s\nthen\n%s", brief(faults), brief(again))
+		if brief(diags) != brief(again) {
+			t.Fatalf("first\n%s\nthen\n%s", brief(diags), brief(again))
 		}
-		for _, f := range faults {
+		for _, f := range diags {
 			if f.Path == "" || f.Text().VI == "" || f.Text().EN == "" {
 				t.Fatalf("Compile reported %+v; want a path and a text in both languages", f)
 			}
@@ -78,25 +78,25 @@ func TestTheReaderIsNotEchoed(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(d *Definition)
-		found  Fault
+		found  Diagnostic
 		want   string
 	}{
-		{"a limit that could not be read", func(d *Definition) { d.stateDef("sign").Within = AllowanceDef{} },
-			Fault{Code: "C04", Path: "states.sign.within"}, ""},
+		{"a limit that could not be read", func(d *Definition) { d.stateDef("sign").Within = BudgetDef{} },
+			Diagnostic{Code: "C04", Path: "states.sign.within"}, ""},
 		{"an owner that could not be read", func(d *Definition) { d.stateDef("sign").Owner = "" },
-			Fault{Code: "C04", Path: "states.sign.owner"}, ""},
-		{"a title that could not be read", func(d *Definition) { d.moveDef("sign", "sign").Title = i18n.Text{} },
-			Fault{Code: "C05", Path: "states.sign.moves.sign.title"}, ""},
-		{"an unknown key leaves the graph to be checked", func(d *Definition) { d.moveDef("check", "request_supplement").To = "" },
-			Fault{Code: "C01", Path: "states.check.moves.request_supplement.too"}, "C08 states.lapsed\nC08 states.supplement"},
+			Diagnostic{Code: "C04", Path: "states.sign.owner"}, ""},
+		{"a title that could not be read", func(d *Definition) { d.transitionDef("sign", "sign").Title = i18n.Text{} },
+			Diagnostic{Code: "C05", Path: "states.sign.transitions.sign.title"}, ""},
+		{"an unknown key leaves the graph to be checked", func(d *Definition) { d.transitionDef("check", "request_supplement").To = "" },
+			Diagnostic{Code: "C01", Path: "states.check.transitions.request_supplement.too"}, "C08 states.lapsed\nC08 states.supplement"},
 		{"a warning of the reader's does not stand in the way", func(d *Definition) {},
-			Fault{Code: "C36", Path: "x", Warning: true}, ""},
+			Diagnostic{Code: "C36", Path: "x", Warning: true}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := permit()
 			c.change(d)
-			m, faults := Compile(d, children, c.found)
-			if got := brief(faults); got != c.want {
+			m, diags := Compile(d, children, c.found)
+			if got := brief(diags); got != c.want {
 				t.Errorf("got\n%s\nwant\n%s", got, c.want)
 			}
 			if (m == nil) == c.found.Warning {

@@ -46,8 +46,8 @@ func isRankOfBody(name string) bool {
 // desk that could act for it, so its role needs a unit.
 func (d *Definition) MayBeUnbound(role string) bool {
 	// A role that makes moves, opens cases or holds them works on the district's own cases, and so needs a unit.
-	for _, move := range d.moves() {
-		if slices.Contains(move.By, role) {
+	for _, transition := range d.transitions() {
+		if slices.Contains(transition.By, role) {
 			return false
 		}
 	}

@@ -20,13 +20,13 @@ func (m *Machine) settles(name string, seen []string) bool {
 	}
 
 	seen = append(seen, name)
-	for _, move := range state.Moves {
-		if move.Event == ReissueEvent { // no work is owed unless somebody finds the result wrong
+	for _, transition := range state.Transitions {
+		if transition.Event == ReissueEvent { // no work is owed unless somebody finds the result wrong
 			continue
 		}
-		for i := range move.Branches {
+		for i := range transition.Branches {
 			// A branch without a target leaves the case in this state, where it goes on waiting for the applicant.
-			if to := move.Branches[i].To; to != "" && !m.settles(to, seen) {
+			if to := transition.Branches[i].To; to != "" && !m.settles(to, seen) {
 				return false
 			}
 		}

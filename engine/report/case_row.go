@@ -43,7 +43,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		Procedure:  summary.Title,
 		Status:     summary.StateTitle,
 		Field:      own.Machine.Sector.In(own.Lang),
-		Unit:       unitTitleOn(own.District, deref(summary.Holder).Unit, last),
+		Unit:       unitTitleOn(own.District, deref(summary.Assignee).Unit, last),
 		Received:   date(own.File.CountsFrom()),
 		Decided:    date(own.History.Decided()),
 		HandedOver: date(own.History.HandedOver()),
@@ -57,7 +57,7 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	// While a decision awaits collection, the title of the step would read as if the case were done. Settled is when
 	// the offices ceased to owe work. Both dates are needed: a decision may be issued while an office still owes work,
 	// and a move that sends the case back may leave no work without deciding anything.
-	isDecided := !own.History.Settled.IsZero() && row.Decided != 0
+	isDecided := !own.History.Resolved.IsZero() && row.Decided != 0
 	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
 	if isDecided && waitsForApplicant {
 		row.Status = i18n.T("Result awaiting collection").In(own.Lang)

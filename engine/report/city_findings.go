@@ -12,13 +12,13 @@ type FamilyCount struct {
 	Unanswered      int
 	UnansweredCases []string
 	// Units are those with office habits.
-	Units []UnitHabits
+	Units []UnitPatterns
 	// IsOmitted reports that the family was not looked for, because a log is corrupt.
 	IsOmitted bool
 }
 
-// UnitHabits are the findings about the habits of one unit, or of a whole district if Unit is empty.
-type UnitHabits struct {
+// UnitPatterns are the findings about the habits of one unit, or of a whole district if Unit is empty.
+type UnitPatterns struct {
 	DistrictTitle   string
 	Unit, UnitTitle string
 	Findings        []OfficeFinding

@@ -55,11 +55,11 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 	if want := (finding.Outcomes{InTime: 1, Stopped: 1, Late: 1, Within: 1}); after.Cases.Due != want {
 		t.Errorf("by the due date: %+v, want %+v", after.Cases.Due, want)
 	}
-	if want := (finding.FirstPromiseCounts{Confirmed: 1, Unconfirmed: 1, Late: 2}); after.Cases.FirstPromises != want {
-		t.Errorf("by the first promise: %+v, want %+v", after.Cases.FirstPromises, want)
+	if want := (finding.OriginalDueCounts{Confirmed: 1, Unconfirmed: 1, Late: 2}); after.Cases.OriginalDues != want {
+		t.Errorf("by the first promise: %+v, want %+v", after.Cases.OriginalDues, want)
 	}
 	i := slices.IndexFunc(after.Units, func(u report.UnitReport) bool { return u.Unit == "office" })
-	if office := after.Units[i]; office.Steps != (report.Steps{Count: 2, Over: 1, ExcessSeconds: 9 * 3600}) {
+	if office := after.Units[i]; office.Steps != (report.Steps{Count: 2, Over: 1, OverrunSeconds: 9 * 3600}) {
 		t.Errorf("the steps of the office: %+v", office)
 	}
 	// The desk was 17 hours over in that case, and the office 9.
@@ -75,7 +75,7 @@ func TestAClosureOfAprilCorrectsMarch(t *testing.T) {
 
 	overview, err := report.For(c.Client).Overview(t.Context(), report.OverviewQuery{Period: "2026-03"})
 	Must(t, err)
-	if got, want := overview.Districts[0].Counts, (report.Counts{Received: 4, OnTime: 2, Missed: 1, FirstPromised: 3}); got != want {
+	if got, want := overview.Districts[0].Counts, (report.Counts{Received: 4, OnTime: 2, Missed: 1, OriginalDueCases: 3}); got != want {
 		t.Errorf("the overview has %+v, want %+v", got, want)
 	}
 	c.CheckAudit()

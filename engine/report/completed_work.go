@@ -8,10 +8,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/calendar/timetext"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -76,7 +76,7 @@ func (w *officerWork) addWork(c *presenter.Case) {
 		w.receipts = append(w.receipts, describeReceipt(c, opening))
 	}
 
-	a := c.Account()
+	a := c.Breakdown()
 	for i, visit := range a.Visits {
 		worked := workedVisit{opened: c.File.Opened, visits: len(a.Visits), parts: presenter.PartsOf(visit)}
 		for _, part := range worked.parts {
@@ -108,7 +108,7 @@ func newWork(c *presenter.Case, machine *procedure.Machine) CompletedWork {
 }
 
 // finishWith records the entry with which the officer finished the work.
-func (w *CompletedWork) finishWith(c *presenter.Case, entry *casefile.Entry, title i18n.Text) {
+func (w *CompletedWork) finishWith(c *presenter.Case, entry *journal.Entry, title i18n.Text) {
 	w.Finished = true
 	w.Did = title.In(c.Lang)
 	w.Done = new(entry.At)
@@ -117,13 +117,13 @@ func (w *CompletedWork) finishWith(c *presenter.Case, entry *casefile.Entry, tit
 
 	w.For = orNull(entry.For)
 	w.ForName = c.NameAt(entry.For, entry.At)
-	if entry.For == casefile.Applicant { // a keyword and no officer's id, so NameAt has no name for it
+	if entry.For == journal.Applicant { // a keyword and no officer's id, so NameAt has no name for it
 		w.ForName = procedure.Keyword(entry.For).In(c.Lang)
 	}
 }
 
 // describeReceipt describes the opening of a case. That is no step, and takes no time.
-func describeReceipt(c *presenter.Case, opening *casefile.Entry) datedWork {
+func describeReceipt(c *presenter.Case, opening *journal.Entry) datedWork {
 	machine := c.History.Entries[0].Machine
 	title := machine.Open.Title
 	if slices.Contains(machine.Open.By, procedure.ByApplicant) { // filing is the applicant's part
@@ -138,35 +138,37 @@ func describeReceipt(c *presenter.Case, opening *casefile.Entry) datedWork {
 
 // describeVisit describes an officer's part in one of the visits of a case's account.
 func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *datedWork {
-	visit := c.Account().Visits[index]
+	visit := c.Breakdown().Visits[index]
 	work := newWork(c, visit.Machine)
 	work.Step = new(visit.Step)
 	work.Duty = orNull(visit.State.Duty.In(c.Lang))
 	work.Did = i18n.T("Held, but not finished").In(c.Lang)
 	work.Held = part.Held.Seconds()
-	work.Excess = part.Excess.Seconds()
+	work.Overrun = part.Overrun.Seconds()
 
 	// A visit has no row if all of it is waiting, or comes after the result, and a row has no allowance if no limit
 	// applies to it. A wait for an outside body does have a row, but its limit is for that body, and not for the
 	// officer who records the end of the wait.
-	if row := visit.Row; row != nil && row.HasAllowance && row.Spans[0].Wait == "" {
+	if row := visit.Row; row != nil && row.HasBudget && row.Spans[0].Wait == "" {
 		work.Allowed = new(row.Allowed.Seconds())
-		work.StepExcess = row.Excess.Seconds()
+		work.StepOverrun = row.Overrun.Seconds()
 		work.Due = timeOrNull(visit.Due)
 		work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), visit.Due)
 	}
 
 	// Unruled names the officer who held the case, even if a ruling has since charged the time to somebody else.
-	isTheirs := func(span account.Span) bool { return span.Visit == visit && span.Unruled.Party.Officer == part.Officer }
-	spans := c.Account().Spans
+	isTheirs := func(span attribution.Span) bool {
+		return span.Visit == visit && span.Unruled.Party.Officer == part.Officer
+	}
+	spans := c.Breakdown().Spans
 	if i := slices.IndexFunc(spans, isTheirs); i >= 0 {
 		work.Received = spans[i].From
 	} else { // they ended the visit without having held the case
-		work.Received = visit.End.Before.Visit.Started
+		work.Received = visit.End.Before.StepTimer.Started
 	}
 
 	if part.HasFinished {
-		work.finishWith(c, visit.End.Entry, visit.End.Move.Title)
+		work.finishWith(c, visit.End.Entry, visit.End.Transition.Title)
 		work.IsReturn = part.IsReturn
 	}
 	if visit.Case != c.File.ID { // the move is in the journal of the voided case
@@ -241,7 +243,7 @@ func countWork(totals *WorkTotals, work *CompletedWork) {
 	switch {
 	case work.Allowed == nil:
 		totals.NoDue++
-	case work.Excess == 0:
+	case work.Overrun == 0:
 		totals.InTime++
 	}
 }

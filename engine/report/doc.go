@@ -39,7 +39,7 @@
 // An indicator framework says which findings motcua looks for, and sets their thresholds. [Framework] returns a shipped
 // one. All districts have the same framework, so that none chooses what it is inspected by. To supply one of your own,
 // start from the YAML file of a shipped one, to which cmd/motcua/docs/reference/findings.md links. Parse it with
-// [ReadFramework], and return it from engine.Config.Indicators.
+// [ReadIndicatorSet], and return it from engine.Config.Indicators.
 //
 // # Errors
 //

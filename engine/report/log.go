@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -32,7 +33,7 @@ type logQuery struct {
 
 // readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. It leaves
 // out confidential cases, unless the query asks for them, and damaged ones, which the response then names.
-func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *casefile.Entry) error) error {
+func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *journal.Entry) error) error {
 	// Bring the cases up to the time of the call, so that the figures include timers that are due but have not fired.
 	if err := c.ProjectDistrict(ctx, query.district); err != nil {
 		return err

@@ -33,13 +33,13 @@ func TestAnOfficerKeepsTheirExcessWhoeverHoldsTheCase(t *testing.T) {
 	lastWeeks := []report.OfficerWeek{
 		{Week: "2026-W10"},
 		{Week: "2026-W11", Steps: 2, Worked: report.WorkedCases{All: 1}}, // 2 hours over, but the case was on time
-		{Week: "2026-W12", Steps: 1, Cases: 1, ExcessSeconds: 44 * 3600, Worked: report.WorkedCases{All: 1}},
+		{Week: "2026-W12", Steps: 1, Cases: 1, OverrunSeconds: 44 * 3600, Worked: report.WorkedCases{All: 1}},
 	}
 	check := func(held report.Workload) {
 		t.Helper()
 		log := logOf("gam", "2026-W12")
-		if log.Workload != held || log.ExcessSeconds != 44*3600 || len(log.Weeks) != 13 || !slices.Equal(log.Weeks[10:], lastWeeks) {
-			t.Errorf("Gấm holds %+v, has %d seconds of excess, and the weeks %+v", log.Workload, log.ExcessSeconds, log.Weeks)
+		if log.Workload != held || log.OverrunSeconds != 44*3600 || len(log.Weeks) != 13 || !slices.Equal(log.Weeks[10:], lastWeeks) {
+			t.Errorf("Gấm holds %+v, has %d seconds of excess, and the weeks %+v", log.Workload, log.OverrunSeconds, log.Weeks)
 		}
 
 		for _, week := range []view.Period{"2026-W11", "2026-W12"} {
@@ -47,8 +47,8 @@ func TestAnOfficerKeepsTheirExcessWhoeverHoldsTheCase(t *testing.T) {
 			Must(t, err)
 			officers := city.Unit("town", "market").Officers
 			row := officers[slices.IndexFunc(officers, func(o report.OfficerCount) bool { return o.Officer == "gam" })]
-			if log := logOf("gam", string(week)); row.Workload != log.Workload || row.ExcessSeconds != log.ExcessSeconds {
-				t.Errorf("%s: the overview has %+v, and the log %+v and %d", week, row, log.Workload, log.ExcessSeconds)
+			if log := logOf("gam", string(week)); row.Workload != log.Workload || row.OverrunSeconds != log.OverrunSeconds {
+				t.Errorf("%s: the overview has %+v, and the log %+v and %d", week, row, log.Workload, log.OverrunSeconds)
 			}
 		}
 	}
@@ -57,8 +57,8 @@ func TestAnOfficerKeepsTheirExcessWhoeverHoldsTheCase(t *testing.T) {
 	m.MustDo(shelved, engine.Release, "gam", on(3, 17, 8))
 	check(report.Workload{})
 
-	if log := logOf("gam", "2026-03"); log.ExcessSeconds != 44*3600 || log.Month != "2026-03" {
-		t.Errorf("the month %q has %d seconds of excess", log.Month, log.ExcessSeconds)
+	if log := logOf("gam", "2026-03"); log.OverrunSeconds != 44*3600 || log.Month != "2026-03" {
+		t.Errorf("the month %q has %d seconds of excess", log.Month, log.OverrunSeconds)
 	}
 	if log := logOf("dao", "2026-W11"); log.Steps != 2 || log.Returns != 1 || log.ByStep[0].Returns != 1 || log.Month != "" {
 		t.Errorf("Đào has %+v", log)

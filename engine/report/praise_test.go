@@ -7,12 +7,12 @@ import (
 
 func TestWhichDistrictsArePraised(t *testing.T) {
 	doc := City{Districts: []DistrictCount{
-		{District: "twenty", Counts: Counts{OnTime: 20, FirstPromiseKept: 20}},
-		{District: "nineteen", Counts: Counts{Received: 40, OnTime: 19, FirstPromiseKept: 19}},
-		{District: "missed", Counts: Counts{OnTime: 500, FirstPromiseKept: 500, Missed: 1}},
-		{District: "shelves", Counts: Counts{OnTime: 50, FirstPromiseKept: 50}, AnyOverdue: 1, ResultOverdue: 1},
-		{District: "step-late", Counts: Counts{OnTime: 50, FirstPromiseKept: 50}, AnyOverdue: 1, StepLate: 1},
-		{District: "passer", Counts: Counts{OnTime: 50, FirstPromiseKept: 50, BuckPassing: 1}},
+		{District: "twenty", Counts: Counts{OnTime: 20, OriginalDueKept: 20}},
+		{District: "nineteen", Counts: Counts{Received: 40, OnTime: 19, OriginalDueKept: 19}},
+		{District: "missed", Counts: Counts{OnTime: 500, OriginalDueKept: 500, Missed: 1}},
+		{District: "shelves", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, AnyOverdue: 1, ResultOverdue: 1},
+		{District: "step-late", Counts: Counts{OnTime: 50, OriginalDueKept: 50}, AnyOverdue: 1, StepLate: 1},
+		{District: "passer", Counts: Counts{OnTime: 50, OriginalDueKept: 50, BuckPassing: 1}},
 	}}
 	if got := fmt.Sprint(praisedIn(&doc, nil)); got != "[twenty step-late]" {
 		t.Errorf("praised = %s, want [twenty step-late]", got)
@@ -22,7 +22,7 @@ func TestWhichDistrictsArePraised(t *testing.T) {
 func TestWhichUnitsArePraised(t *testing.T) {
 	namesake := UnitCount{District: "merged", Unit: "twenty", Steps: Steps{Count: 50}}
 	doc := City{Districts: []DistrictCount{{District: "ward"}}, Units: []UnitCount{
-		{District: "ward", Unit: "one-second-over", Steps: Steps{Count: 40, ExcessSeconds: 1}},
+		{District: "ward", Unit: "one-second-over", Steps: Steps{Count: 40, OverrunSeconds: 1}},
 		{District: "ward", Unit: "blamed", Steps: Steps{Count: 40}},
 		{District: "ward", Unit: "twenty", Steps: Steps{Count: 20}},
 		{District: "ward", Unit: "nineteen", Steps: Steps{Count: 19}},

@@ -24,7 +24,7 @@ version: 1
 title: Ki-ốt | Kiosk
 legal: {basis: [Quy chế chợ]}
 roles: {desk: Một cửa | Desk, market: Quản lý chợ | Market officer}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế chợ], within: 5 working days}
 open: {title: Tiếp nhận | Receive, by: [desk], to: draft}
 states:
@@ -32,7 +32,7 @@ states:
     owner: market
     duty: Soạn | Draft
     within: 4 working hours
-    moves:
+    transitions:
       submit: {title: Trình | Submit, to: approve}
       consult: {title: Hỏi | Consult, to: police}
   police:
@@ -41,14 +41,14 @@ states:
     waits_for: agency
     agency: Công an | Police
     within: 16 working hours
-    moves:
+    transitions:
       answered: {title: Đã trả lời | Answered, at_most: 2, to: draft}
       give_up: {title: Thôi chờ | Stop waiting, to: approve}
   approve:
     owner: desk
     duty: Duyệt | Approve
     within: 8 working hours
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: granted}
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: draft}
   granted: {title: Đã cấp | Granted, outcome: done}
@@ -92,10 +92,10 @@ func (m market) wantMap(period view.Period, want ...string) report.ProcedureMap 
 	for _, s := range doc.Steps {
 		got = append(got, fmt.Sprintf("%s %s: %d here, %d overdue, %d late; %d measured, %v and %v of %v; %d of %d over by %v",
 			s.Number, s.Step, s.Here, s.ResultOverdue, s.StepLate,
-			s.Measured, hours(s.MedianSeconds), hours(s.P90Seconds), hours(s.AllowedSeconds), s.Over, s.Cases, hours(&s.ExcessSeconds)))
+			s.Measured, hours(s.MedianSeconds), hours(s.P90Seconds), hours(s.AllowedSeconds), s.Over, s.Cases, hours(&s.OverrunSeconds)))
 	}
-	for _, move := range doc.Moves {
-		got = append(got, fmt.Sprintf("%s>%s %d, back %t", Deref(move.From), move.To, move.Count, move.SendsBack))
+	for _, transition := range doc.Transitions {
+		got = append(got, fmt.Sprintf("%s>%s %d, back %t", Deref(transition.From), transition.To, transition.Count, transition.SendsBack))
 	}
 	if !slices.Equal(got, want) {
 		m.T.Errorf("the map of %q is\n%s\nwant\n%s", period, strings.Join(got, "\n"), strings.Join(want, "\n"))

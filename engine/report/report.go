@@ -24,7 +24,7 @@ type ReportQuery struct {
 	// Owner is a unit or an officer for whom to report time accounts.
 	Owner string
 	// Indicators, if set, replaces the district's own framework.
-	Indicators *finding.Framework
+	Indicators *finding.IndicatorSet
 	// Top is the number of lines that the text shows of each list.
 	Top int
 	// All makes the text show every finding, even those that still await an answer, and the manifestations.
@@ -137,7 +137,7 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 	}
 
 	units := d.Organisation().Units()
-	for _, state := range append(slices.Clip(d.Continued), d.Register) {
+	for _, state := range append(slices.Clip(d.Continued), d.ConfigLog) {
 		units = slices.Concat(units, state.Timeline.FormerUnits())
 	}
 	if slices.ContainsFunc(units, func(u organisation.Unit) bool { return u.ListsOfficer(id) }) {

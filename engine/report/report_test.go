@@ -94,7 +94,7 @@ func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 	if err := c.Advance(t.Context(), Monday.Add(48*time.Hour)); err != nil { // the step is late by then
 		t.Fatal(err)
 	}
-	f, err := report.ReadFramework("strict.yaml", []byte(strict))
+	f, err := report.ReadIndicatorSet("strict.yaml", []byte(strict))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestLatenessIsPutWhereItArose(t *testing.T) {
 	wantShares := func(want ...string) {
 		t.Helper()
 		var officers []string
-		for _, share := range c.CaseOf("ward", id).Account.Shares {
+		for _, share := range c.CaseOf("ward", id).Breakdown.Shares {
 			officers = append(officers, Deref(share.Party.Officer))
 		}
 		if !slices.Equal(officers, want) {

@@ -9,17 +9,17 @@ import (
 
 // timeSample collects the times that a step took, and the allowances that it had.
 type timeSample struct {
-	times      []time.Duration
-	allowances map[time.Duration]int // how often each was given
+	times   []time.Duration
+	budgets map[time.Duration]int // how often each was given
 }
 
 func (s *timeSample) add(used time.Duration) { s.times = append(s.times, used) }
 
-func (s *timeSample) addAllowance(allowed time.Duration) {
-	if s.allowances == nil {
-		s.allowances = map[time.Duration]int{}
+func (s *timeSample) addBudget(allowed time.Duration) {
+	if s.budgets == nil {
+		s.budgets = map[time.Duration]int{}
 	}
-	s.allowances[allowed]++
+	s.budgets[allowed]++
 }
 
 // describe returns the percentiles of the sample, and its commonest allowance.
@@ -31,10 +31,10 @@ func (s *timeSample) describe() StepTimes {
 		described.P90Seconds = new(seconds(nearestRank(sorted, 90)))
 	}
 
-	if len(s.allowances) > 0 {
+	if len(s.budgets) > 0 {
 		// Of equally common allowances MaxFunc returns the first. That is the shortest, and so the least extended.
-		shortestFirst := slices.Sorted(maps.Keys(s.allowances))
-		byFrequency := func(a, b time.Duration) int { return cmp.Compare(s.allowances[a], s.allowances[b]) }
+		shortestFirst := slices.Sorted(maps.Keys(s.budgets))
+		byFrequency := func(a, b time.Duration) int { return cmp.Compare(s.budgets[a], s.budgets[b]) }
 		described.AllowedSeconds = new(seconds(slices.MaxFunc(shortestFirst, byFrequency)))
 	}
 	return described

@@ -39,21 +39,21 @@ func threeWeeks(t *testing.T) (c *City, shelved string) {
 
 func weekFigures(w report.WeekCount) string {
 	return fmt.Sprintf("%s: %d received, %d on time, %d missed, %d pending, %d overdue, %d h",
-		w.Week, w.Received, w.OnTime, w.Missed, w.Pending, w.ResultOverdue, w.ExcessSeconds/3600)
+		w.Week, w.Received, w.OnTime, w.Missed, w.Pending, w.ResultOverdue, w.OverrunSeconds/3600)
 }
 
 // workloads describes the units of an overview, each followed by its officers and any remainder.
 func workloads(doc report.City) (rows []string) {
-	add := func(name string, held report.Workload, excess int64) {
-		rows = append(rows, fmt.Sprintf("%s %d/%d %d h", name, held.ResultOverdue, held.Pending, excess/3600))
+	add := func(name string, held report.Workload, overrun int64) {
+		rows = append(rows, fmt.Sprintf("%s %d/%d %d h", name, held.ResultOverdue, held.Pending, overrun/3600))
 	}
 	for _, unit := range doc.Units {
-		add(unit.Unit, unit.Workload, unit.ExcessSeconds)
+		add(unit.Unit, unit.Workload, unit.OverrunSeconds)
 		for _, officer := range unit.Officers {
-			add("- "+officer.Officer, officer.Workload, officer.ExcessSeconds)
+			add("- "+officer.Officer, officer.Workload, officer.OverrunSeconds)
 		}
 		if rest := unit.Remainder; rest != nil {
-			add("- rest", rest.Workload, rest.ExcessSeconds)
+			add("- rest", rest.Workload, rest.OverrunSeconds)
 		}
 	}
 	return rows
@@ -169,7 +169,7 @@ func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing
 		for _, period := range []view.Period{"2026-W11", "2026-03"} {
 			doc := overviewIn(c, "ward", period)
 			binh := doc.Unit("ward", "desk").Officers[0]
-			if binh.Officer != "binh" || binh.Cases != 1 || binh.ExcessSeconds != test.hours*3600 || doc.InPeriod.Missed != 2 {
+			if binh.Officer != "binh" || binh.Cases != 1 || binh.OverrunSeconds != test.hours*3600 || doc.InPeriod.Missed != 2 {
 				t.Errorf("%s, %s: %+v, and %d missed their due date", fate, period, binh, doc.InPeriod.Missed)
 			}
 		}

@@ -21,14 +21,14 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 	id := c.Open("").Case
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
 	c.MustDo(id, engine.TakeBack, "an", Monday.Add(time.Hour+9*time.Minute))
-	if v := c.CaseOf("ward", id); v.State != "check" || v.Holder.Unit != "desk" {
+	if v := c.CaseOf("ward", id); v.State != "check" || v.Assignee.Unit != "desk" {
 		t.Errorf("case after taking the move back = %+v, want it in check at the desk", v)
 	}
 	done, err := report.For(c.Client).WorkLog(t.Context(), "an", "2026-03")
 	if err != nil || len(done.Items) != 1 || done.Items[0].Step != nil {
 		t.Errorf("WorkLog = %+v, %v; want one item, without a step", done, err)
 	}
-	if rows := c.CaseOf("ward", id).Account.Steps; len(rows) != 1 || Deref(rows[0].Step) != "check" {
+	if rows := c.CaseOf("ward", id).Breakdown.Steps; len(rows) != 1 || Deref(rows[0].Step) != "check" {
 		t.Errorf("steps of the account = %+v, want only check", rows)
 	}
 	c.CheckAudit()
@@ -42,7 +42,7 @@ version: 1
 title: Sạp chợ | Market stall
 legal: {basis: [Quy chế chợ]}
 roles: {desk: Một cửa | Desk, market: Quản lý chợ | Market officer}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế chợ], within: 5 working days}
 open: {title: Tiếp nhận | Receive, by: [desk], to: examine}
 states:
@@ -50,7 +50,7 @@ states:
     owner: market
     duty: Xem xét | Examine
     within: 24 working hours
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: granted}
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
   granted: {title: Đã cấp | Granted, outcome: done}
@@ -113,7 +113,7 @@ func (m market) wantLog(officer, month string, want ...string) report.WorkLog {
 		line := "received"
 		if work.Step != nil {
 			line = fmt.Sprintf("held %g of %g, over %g, finished %t",
-				work.Held/3600, Deref(work.Allowed)/3600, work.Excess/3600, work.Finished)
+				work.Held/3600, Deref(work.Allowed)/3600, work.Overrun/3600, work.Finished)
 		}
 		got = append(got, line)
 	}
@@ -128,10 +128,10 @@ func (m market) wantCharges(log report.WorkLog, cases ...string) {
 	m.T.Helper()
 	var logged, charged float64
 	for _, work := range log.Items {
-		logged += work.Excess
+		logged += work.Overrun
 	}
 	for _, id := range cases {
-		for _, step := range m.CaseOf("town", id).Account.Steps {
+		for _, step := range m.CaseOf("town", id).Breakdown.Steps {
 			for _, charge := range step.Charges {
 				if Deref(charge.Party.Officer) == log.Officer {
 					charged += float64(charge.Seconds)
@@ -268,8 +268,8 @@ func TestAVoidedCaseAndItsReplacementListTheirTimeOnce(t *testing.T) {
 	// The same holds for the officer's time in a report.
 	doc, err := report.For(m.Client).Report(t.Context(), report.ReportQuery{Owner: "gam"})
 	Must(t, err)
-	accounts := doc.Districts[0].Accounts
-	if len(accounts) != 1 || accounts[0].CaseNumber != replacement.Number || accounts[0].Worked != 32*3600 {
-		t.Errorf("accounts in the report = %+v, want one of 32 hours, under the number %s", accounts, replacement.Number)
+	breakdowns := doc.Districts[0].Breakdowns
+	if len(breakdowns) != 1 || breakdowns[0].CaseNumber != replacement.Number || breakdowns[0].Worked != 32*3600 {
+		t.Errorf("accounts in the report = %+v, want one of 32 hours, under the number %s", breakdowns, replacement.Number)
 	}
 }

@@ -24,8 +24,8 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 		t.setDates(change)
 	case Promise:
 		t.Promised = change.Promised
-	case Recount:
-		t.recount(change)
+	case Recalculate:
+		t.recalculate(change)
 	case Backdate:
 		t.FirstDue = change.FirstDue
 		t.setDates(change)
@@ -155,8 +155,8 @@ func (t *Timer) resume(at time.Time) {
 	t.Pauses[last].To = at
 }
 
-// recount sets the due date of the stopped timer, or of one of its past limits.
-func (t *Timer) recount(change *Change) {
+// recalculate sets the due date of the stopped timer, or of one of its past limits.
+func (t *Timer) recalculate(change *Change) {
 	if change.Past > 0 {
 		t.Past = slices.Clone(t.Past) // copies of the timer share the list
 		t.Past[change.Past-1].Due = change.Due
@@ -201,7 +201,7 @@ func (t *Timer) MoveResumption(run int, from, to time.Time) {
 
 	t.Past = slices.Clone(t.Past) // copies of the timer share the list
 	for i := range t.Past {
-		if past := &t.Past[i]; past.Run == run && past.Stopped.After(calendar.Sooner(from, to)) {
+		if past := &t.Past[i]; past.Run == run && past.Stopped.After(calendar.Earliest(from, to)) {
 			past.Pauses = withResumption(past.Pauses, from, to)
 		}
 	}
@@ -217,7 +217,7 @@ func withResumption(pauses []calendar.Pause, from, to time.Time) []calendar.Paus
 	var moved []calendar.Pause
 	for _, pause := range pauses {
 		if pause.From.Before(to) {
-			moved = append(moved, calendar.Pause{From: pause.From, To: calendar.Sooner(pause.To, to)})
+			moved = append(moved, calendar.Pause{From: pause.From, To: calendar.Earliest(pause.To, to)})
 		}
 		if pause.Open() || pause.To.After(from) {
 			moved = append(moved, calendar.Pause{From: calendar.Later(pause.From, from), To: pause.To})

@@ -33,8 +33,8 @@ func (b Balance) Spent() int64 {
 	return b.Used
 }
 
-// Visit is a run of the [Step] timer that has ended.
-type Visit struct {
+// StateVisit is a run of the [Step] timer that has ended.
+type StateVisit struct {
 	Step             string           // the caller's name for the step
 	Limit            calendar.Limit   // with its extensions
 	Spent            int64            // of the Balance with which it began
@@ -44,12 +44,12 @@ type Visit struct {
 }
 
 // AsVisit returns the run of t as a visit to a step that ends at an instant.
-func (t *Timer) AsVisit(step string, end time.Time) Visit {
+func (t *Timer) AsVisit(step string, end time.Time) StateVisit {
 	ended := Timer{Pauses: append([]calendar.Pause(nil), t.Pauses...)}
 	if t.Paused() {
 		ended.resume(calendar.Later(end, t.Pauses[len(t.Pauses)-1].From))
 	}
-	return Visit{
+	return StateVisit{
 		Step: step, Limit: t.Limit.Limit, Spent: t.Balance.Spent(),
 		Started: t.Started, Stopped: end, Pauses: ended.Pauses,
 	}
@@ -57,7 +57,7 @@ func (t *Timer) AsVisit(step string, end time.Time) Visit {
 
 // Balance adds up the visits to the step of visits[0]. Its allowance is the most that any of them had, or what the
 // limit whole would have given the first. The result is zero if whole has no due date.
-func (c Counter) Balance(visits []Visit, whole Limit) Balance {
+func (c Counter) Balance(visits []StateVisit, whole Limit) Balance {
 	first := &visits[0]
 	balance := Balance{Since: first.Started, Whole: whole}
 	balance.Allowed = c.minutesOf(whole.Limit, first.Started, first.Pauses)
@@ -113,7 +113,7 @@ func (c Counter) minutesOf(limit calendar.Limit, start time.Time, pauses []calen
 
 // minutesUntil returns the working minutes of a visit until an instant, rounded up. Fractions of a second are dropped
 // first, so that the tick after a due date costs no minute.
-func (c Counter) minutesUntil(visit *Visit, end time.Time) int64 {
+func (c Counter) minutesUntil(visit *StateVisit, end time.Time) int64 {
 	between := func(from, to time.Time) time.Duration {
 		return c.Calendar.Between(from.Truncate(time.Second), to.Truncate(time.Second))
 	}
@@ -121,7 +121,7 @@ func (c Counter) minutesUntil(visit *Visit, end time.Time) int64 {
 	end = calendar.Later(visit.Started, end)
 	used := between(visit.Started, end)
 	for _, pause := range visit.Pauses {
-		used -= between(pause.From, calendar.Sooner(pause.To, end))
+		used -= between(pause.From, calendar.Earliest(pause.To, end))
 	}
 	return int64((used + time.Minute - 1) / time.Minute)
 }

@@ -21,7 +21,7 @@ type Miss struct {
 // Ask it whether and since when work is late. Expired only silences an alarm, and an extension clears it.
 func (t *Timer) Missed(until time.Time) (missed []Miss) {
 	add := func(limit *Timer) {
-		stopped := calendar.Sooner(limit.Stopped, until)
+		stopped := calendar.Earliest(limit.Stopped, until)
 		// There is no due date to miss while an open pause defers it, or if the timer has no limit at all.
 		if !limit.Due.IsZero() && stopped.After(limit.Due) {
 			missed = append(missed, Miss{t.Name, limit.Run, limit.Started, limit.Due, stopped, limit.Pauses})

@@ -53,7 +53,7 @@ func TestChangesRebuildATimerWithoutACalendar(t *testing.T) {
 func TestOnlyAStepGetsANewFirstDueDate(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
 	start := sla.Change{Limit: workingHours(8)}
-	for name, want := range map[string]time.Time{"legal": march(3, 10), sla.Step: march(5, 10)} {
+	for name, want := range map[string]time.Time{"legal": march(3, 10), sla.StepTimer: march(5, 10)} {
 		timer := sla.Timer{Name: name}
 		must(counter.Start(&timer, start, sla.Terms{}, march(2, 10)))
 		timer.Apply(&sla.Change{Kind: sla.Stop}, march(2, 12))

@@ -13,9 +13,9 @@ type Change struct {
 	// Since is the time of the entry at Expect, or zero for an opening. It is compared too,
 	// because after a restore from backup the case may reach Expect again by another path.
 	Since time.Time
-	// Register is the last register position that the decision knew, or 0. The change conflicts if
+	// ConfigLog is the last register position that the decision knew, or 0. The change conflicts if
 	// a later record is older than the change's last entry.
-	Register int64
+	ConfigLog int64
 	// Epoch is the time of the last register record of [EpochKind] that the decision knew, or
 	// zero. The change conflicts unless that is the district's last one.
 	Epoch time.Time
@@ -149,8 +149,8 @@ type Outcome struct {
 	// Position is the log position of the first entry, for Won. The other entries follow without
 	// gaps.
 	Position int64
-	// Register is the district's last register position, for Conflict.
-	Register int64
+	// ConfigLog is the district's last register position, for Conflict.
+	ConfigLog int64
 	// First is the entry that the command originally created, for Replayed. It may belong to
 	// another case.
 	First Record

@@ -16,7 +16,7 @@ import (
 func (c *Change) Check() error {
 	row := &c.Row
 	namesCase := row.District != "" && row.Case != uuid.Nil
-	hasNegativeCounter := c.Expect < 0 || c.Fence < 0 || c.Register < 0
+	hasNegativeCounter := c.Expect < 0 || c.Fence < 0 || c.ConfigLog < 0
 	if !namesCase || hasNegativeCounter || len(c.Entries) == 0 {
 		return invalid("a change needs a district, a case, an entry, and an expected sequence, register position and fence of at least 0")
 	}
@@ -91,8 +91,8 @@ func (c *Change) checkPrivate() error {
 	return nil
 }
 
-// CheckRegister returns an ErrInvalid if the arguments of [Registers.Append] are malformed.
-func CheckRegister(district string, expect int64, records []RegisterRecord) error {
+// CheckConfigLog returns an ErrInvalid if the arguments of [Registers.Append] are malformed.
+func CheckConfigLog(district string, expect int64, records []ConfigLogRecord) error {
 	if district == "" || expect < 0 || len(records) == 0 {
 		return invalid("an append needs a district, a record and a position of at least 0")
 	}
@@ -186,8 +186,8 @@ func CheckLimit(limit int) error {
 }
 
 // CheckLease returns an ErrInvalid if the arguments of [Leases.Lease] are malformed.
-func CheckLease(owner uuid.UUID, life time.Duration) error {
-	if owner == uuid.Nil || life < 0 {
+func CheckLease(owner uuid.UUID, lifetime time.Duration) error {
+	if owner == uuid.Nil || lifetime < 0 {
 		return invalid("a lease needs an owner and a lifetime of at least 0")
 	}
 	return nil
@@ -222,17 +222,17 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 		}
 
 		// The SQL stores search only the open cases when a query asks for a holder or a due date.
-		hasHolder := row.Unit != "" || row.Officer != ""
+		hasAssignee := row.Unit != "" || row.Officer != ""
 		hasDueDate := !row.Due.IsZero() || !row.Late.IsZero()
-		if row.Outcome != "" && (hasHolder || hasDueDate) {
+		if row.Outcome != "" && (hasAssignee || hasDueDate) {
 			return invalid("the summary of an ended case still has a holder or a due date")
 		}
 
-		err := checkText(row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found, row.Outline)
+		err := checkText(row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found, row.WorklistRow)
 		if err != nil {
 			return err
 		}
-		err = checkTime(row.RefreshAt, row.Due, row.Late, row.Settled, row.Opened, row.Changed, row.Received)
+		err = checkTime(row.RefreshAt, row.Due, row.Late, row.Resolved, row.Opened, row.Changed, row.Received)
 		if err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ type Store interface {
 	Committer
 	Cases
 	Timers
-	Registers
+	ConfigLogs
 	Definitions
 	PrivateValues
 	Items
@@ -105,17 +105,17 @@ type Timers interface {
 	) (due []Row, next PageKey, more bool, err error)
 }
 
-// Registers keeps one append-only register per district: organisation, bindings and calendar
+// ConfigLogs keeps one append-only register per district: organisation, bindings and calendar
 // versions. The store knows only the order and the times of the records.
-type Registers interface {
+type ConfigLogs interface {
 	// Append atomically adds records after position expect. The first append creates the district.
 	// It returns ErrConflict if the register does not end at expect. It returns a *PastError if a
 	// record is older than an earlier record or than any entry of the district, because that would
 	// change past decisions.
-	Append(ctx context.Context, district string, expect int64, records []RegisterRecord) error
-	// Register yields the records whose position is greater than after, in order. An unknown
+	Append(ctx context.Context, district string, expect int64, records []ConfigLogRecord) error
+	// ConfigLog yields the records whose position is greater than after, in order. An unknown
 	// district yields nothing.
-	Register(ctx context.Context, district string, after int64) iter.Seq2[RegisterRecord, error]
+	ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[ConfigLogRecord, error]
 }
 
 // Definitions keeps procedure files by rules hash. They are content-addressed and belong to no
@@ -214,7 +214,7 @@ type Leases interface {
 	// life of 0 releases it. It returns the fence, which increases with every change of owner. It
 	// returns ErrFenced while another owner holds the lease, and ErrNotFound for an unknown
 	// district.
-	Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (fence int64, err error)
+	Lease(ctx context.Context, district string, owner uuid.UUID, lifetime time.Duration) (fence int64, err error)
 }
 
 // Clock is the time by which cases are decided.

@@ -36,10 +36,10 @@ type Summary struct {
 	// Due is the earliest running due date. Late is the time after which an office is late. Each is
 	// zero if there is none.
 	Due, Late time.Time
-	// Settled is when a case filed by an applicant was settled under a time limit, or zero. SettledLate reports
+	// Resolved is when a case filed by an applicant was settled under a time limit, or zero. ResolvedLate reports
 	// whether that was after the due date in force.
-	Settled     time.Time
-	SettledLate bool
+	Resolved     time.Time
+	ResolvedLate bool
 	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by spaces. They follow
 	// [ConfidentialMark] in a confidential case, or else any [ChildMark] or [ElsewhereMark]. A final "*" marks an
 	// overdue case.
@@ -47,9 +47,9 @@ type Summary struct {
 	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
 	// spaces. A unit is followed by "/", and an officer whom a leader has asked by "?".
 	AwaitsAnswerFrom string
-	// Outline is what else a work list needs to count and sort the case, in a form that a store does not interpret. It
+	// WorklistRow is what else a work list needs to count and sort the case, in a form that a store does not interpret. It
 	// is "" in a case that has ended or is confidential.
-	Outline string
+	WorklistRow string
 
 	// Figures are what the case adds to the [Totals] of CountsIn. That is the part of a local month that lies in one
 	// week, named by its first day: "2026-03-09". Both are "" in a case that is confidential or [Uncounted].
@@ -186,11 +186,11 @@ func (s *Summary) Group() Group {
 // Count returns the summary's contribution to its group, without Late and LateSince.
 func (s *Summary) Count() Count {
 	c := Count{Group: s.Group(), Cases: 1}
-	if !s.Settled.IsZero() {
-		c.Settled = 1
+	if !s.Resolved.IsZero() {
+		c.Resolved = 1
 	}
-	if s.SettledLate {
-		c.SettledLate = 1
+	if s.ResolvedLate {
+		c.ResolvedLate = 1
 	}
 	return c
 }
@@ -230,11 +230,13 @@ const Uncounted = "uncounted"
 func (g Group) IsShared() bool { return !g.IsConfidential() && g.Outcome != Uncounted }
 
 // Count counts a district's cases in one group. Late counts open cases in which an office is late.
-// Settled counts cases in which no office owes work any more, and SettledLate those among them that
+// Settled counts cases in which no office owes work any more, and ResolvedLate those among them that
 // were settled late.
 type Count struct {
 	Group
-	Cases, Late, Settled, SettledLate int64
+	Cases, Late  int64
+	Resolved     int64 `db:"settled"`
+	ResolvedLate int64 `db:"settledlate"`
 	// LateSince is when the first of the late cases became late, or zero.
 	LateSince time.Time
 }

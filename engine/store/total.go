@@ -15,7 +15,8 @@ type Figure struct {
 
 // Amounts are the numbers of a [Figure]. Excess is in seconds.
 type Amounts struct {
-	Count, Over, Excused, Refused, Excess int64
+	Count, Over, Excused, Refused int64
+	Overrun                       int64 `db:"excess"`
 }
 
 // Plus returns a with b added a number of times, which may be negative.
@@ -25,7 +26,7 @@ func (a Amounts) Plus(times int64, b Amounts) Amounts {
 		Over:    a.Over + times*b.Over,
 		Excused: a.Excused + times*b.Excused,
 		Refused: a.Refused + times*b.Refused,
-		Excess:  a.Excess + times*b.Excess,
+		Overrun: a.Overrun + times*b.Overrun,
 	}
 }
 
@@ -38,7 +39,7 @@ type Figures string
 type figureFields [7]any
 
 func (f *Figure) fields() figureFields {
-	return figureFields{&f.Step, &f.Party, &f.Count, &f.Over, &f.Excused, &f.Refused, &f.Excess}
+	return figureFields{&f.Step, &f.Party, &f.Count, &f.Over, &f.Excused, &f.Refused, &f.Overrun}
 }
 
 // FiguresOf returns the canonical form of a list, which it sorts.

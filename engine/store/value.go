@@ -11,8 +11,8 @@ import (
 type District struct {
 	Name string
 	// Log and Register are the positions of the last entry and the last record.
-	Log      int64
-	Register int64
+	Log       int64
+	ConfigLog int64
 	// Last is the latest time of any entry or record.
 	Last time.Time
 
@@ -111,8 +111,8 @@ type PageKey struct {
 	Case uuid.UUID
 }
 
-// RegisterRecord is one record of a district's register. Bytes is exactly what was hashed.
-type RegisterRecord struct {
+// ConfigLogRecord is one record of a district's register. Bytes is exactly what was hashed.
+type ConfigLogRecord struct {
 	Position int64
 	At       time.Time
 	Kind     string

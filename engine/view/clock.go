@@ -16,7 +16,7 @@ type UntrustedClock struct {
 	Zone calendar.Zone `json:"-"`
 }
 
-// Doubt gives both times and the consequence, as a clause.
-func (h UntrustedClock) Doubt() i18n.Text {
+// Caveat gives both times and the consequence, as a clause.
+func (h UntrustedClock) Caveat() i18n.Text {
 	return i18n.T("the system clock shows %s, but the last trusted time is %s, so nothing is recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }

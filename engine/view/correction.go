@@ -73,7 +73,7 @@ type Preview struct {
 
 // MovedDue is a due date that a correction would move.
 type MovedDue struct {
-	Timer string     `json:"clock"` // the name of the timer, or "visit" for the limit of the step
+	Timer string     `json:"timer"` // the name of the timer, or "visit" for the limit of the step
 	Old   *time.Time `json:"old"`   // the due date in force; null if there is none
 	New   *time.Time `json:"new"`   // the due date after the correction; null if there would be none
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
 // Epoch is a break in the history of a district, such as a restore from a backup.
@@ -40,27 +40,27 @@ type NewEpoch struct {
 }
 
 // IsLoss reports whether work may have been lost.
-func (e Epoch) IsLoss() bool { return register.Cause(e.Cause).IsLoss() }
+func (e Epoch) IsLoss() bool { return configlog.Cause(e.Cause).IsLoss() }
 
 // IsDeclared reports whether the operator began the epoch.
 func (e Epoch) IsDeclared() bool {
-	return register.Cause(e.Cause) == register.Declared || e.IsReopened()
+	return configlog.Cause(e.Cause) == configlog.Declared || e.IsReopened()
 }
 
 // IsReopened reports whether a transfer was cancelled, so that the district is open again in its original
 // database.
-func (e Epoch) IsReopened() bool { return register.Cause(e.Cause) == register.Reopened }
+func (e Epoch) IsReopened() bool { return configlog.Cause(e.Cause) == configlog.Reopened }
 
 // HasLeft reports whether the district was closed here, because it moved to another database.
-func (e Epoch) HasLeft() bool { return register.Cause(e.Cause) == register.Left }
+func (e Epoch) HasLeft() bool { return configlog.Cause(e.Cause) == configlog.Left }
 
 // epochCauses say what happened to the database.
-var epochCauses = map[register.Cause]i18n.Text{
-	register.Restored:   i18n.T("the database was restored from a backup"),
-	register.Promoted:   i18n.T("a standby has replaced the database server"),
-	register.FailedOver: i18n.T("a standby that lagged has replaced the database server"),
-	register.Shrunk:     i18n.T("the database was rolled back"),
-	register.Declared:   i18n.T("the operator has declared a possible loss of data"),
+var epochCauses = map[configlog.Cause]i18n.Text{
+	configlog.Restored:   i18n.T("the database was restored from a backup"),
+	configlog.Promoted:   i18n.T("a standby has replaced the database server"),
+	configlog.FailedOver: i18n.T("a standby that lagged has replaced the database server"),
+	configlog.Shrunk:     i18n.T("the database was rolled back"),
+	configlog.Declared:   i18n.T("the operator has declared a possible loss of data"),
 }
 
 // Message says, as a clause, what happened and which hours may be lost, if any.
@@ -80,7 +80,7 @@ func (e Epoch) Message() i18n.Text {
 	const layout = "{date} 15:04:05"
 	lostFrom := e.Zone.Format(e.Since, layout)
 	lostUntil := e.Zone.Format(e.At, layout)
-	cause := epochCauses[register.Cause(e.Cause)]
+	cause := epochCauses[configlog.Cause(e.Cause)]
 
 	text := i18n.T("%s; what was done from %s to %s may be lost", cause, lostFrom, lostUntil)
 	// The number tells the office after which case to look for lost ones. It is empty if none was issued lately.

@@ -16,16 +16,16 @@ func TestAnItemPutsTheGravestFindingFirst(t *testing.T) {
 			Parties: []finding.Party{{Part: finding.Held, Unit: unit}}, Asked: []string{unit},
 		}
 	}
-	got := view.ItemOf([]view.Finding{
+	got := view.FindingGroupOf([]view.Finding{
 		found("missing-apology", finding.Warning, 120, "desk"),
 		found("idle", finding.Warning, 180, "office"),
 		found("ping-pong", finding.Serious, 60, "desk"),
 	})
-	want := &view.Item{
+	want := &view.FindingGroup{
 		Findings: []string{"ping-pong", "idle", "missing-apology"}, Title: "ping-pong", Severity: finding.Serious, Message: "ping-pong at desk",
 		Also: []string{"missing-apology"}, Further: []string{"idle at office"}, Asked: []string{"desk", "office"}, Answers: []view.Entry{},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("ItemOf (-want +got):\n%s", diff)
+		t.Errorf("FindingGroupOf (-want +got):\n%s", diff)
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // Identity identifies the caller, as in Identity{District: "borough", Officer: "alice"}. The engine trusts it, so it
@@ -32,7 +32,7 @@ type Identity struct {
 	Officer string
 	// Channel is the entry point, such as auth.SignedIn, and is recorded with each command. A program that embeds the
 	// engine leaves it empty.
-	Channel casefile.Channel
+	Channel journal.Channel
 	// Service is the calling program, or nil. It must not be changed afterwards.
 	Service *Service `json:",omitempty"`
 }
@@ -81,27 +81,27 @@ func (s *Service) Describe(lang i18n.Lang) string {
 	var actsFor []string
 	// The right to act for heads includes that to act for officers.
 	if s.ForOfficers || s.ForHeads {
-		actsFor = append(actsFor, p.Say("officers"))
+		actsFor = append(actsFor, p.Tr("officers"))
 	}
 	if s.ForHeads {
-		actsFor = append(actsFor, p.Say("heads"))
+		actsFor = append(actsFor, p.Tr("heads"))
 	}
 	if s.ForApplicants {
-		actsFor = append(actsFor, p.Say("applicants"))
+		actsFor = append(actsFor, p.Tr("applicants"))
 	}
 
-	phrase := p.Say("procedures ") + strings.Join(s.Procedures, ", ")
+	phrase := p.Tr("procedures ") + strings.Join(s.Procedures, ", ")
 	if len(s.Procedures) == 0 {
-		phrase = p.Say("all procedures that are not confidential")
+		phrase = p.Tr("all procedures that are not confidential")
 	}
 	if len(actsFor) > 0 {
-		phrase += p.Say("; acts for ") + strings.Join(actsFor, ", ")
+		phrase += p.Tr("; acts for ") + strings.Join(actsFor, ", ")
 	}
 	if len(s.Tasks) > 0 {
-		phrase += p.Say("; tasks ") + strings.Join(s.Tasks, ", ")
+		phrase += p.Tr("; tasks ") + strings.Join(s.Tasks, ", ")
 	}
 	if s.Province != "" {
-		phrase += p.Say("; in the whole province «%s»", s.Province)
+		phrase += p.Tr("; in the whole province «%s»", s.Province)
 	}
 	return phrase
 }

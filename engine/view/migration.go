@@ -50,7 +50,7 @@ type MigrationCase struct {
 	District   string     `json:"district"`    // the id of the district whose log has it
 	State      string     `json:"state"`       // the name of its state in the old version
 	StateTitle string     `json:"state_title"` // the title of that state
-	Holder     *Holder    `json:"holder"`      // who holds it, which does not change
+	Assignee   *Assignee  `json:"assignee"`    // who holds it, which does not change
 	AnyOverdue bool       `json:"overdue"`     // whether an office is late, which does not change
 	Migrated   bool       `json:"migrated"`    // whether it goes to the new version
 	DueBefore  *time.Time `json:"due_before"`  // its earliest running due date under the old version; null if it has none

@@ -58,10 +58,10 @@ type Option struct {
 
 // Options lists the commands for a case, or for opening one.
 type Options struct {
-	Options []Option `json:"options"`         // the moves that lead onward first, built-in commands last
-	Base    string   `json:"base,omitempty"`  // names the state of the case that has these options; omitted for an opening
-	Doubt   string   `json:"doubt,omitempty"` // the case's doubt, as in the case itself; omitted if there is none
-	AsOf    AsOf     `json:"as_of"`           // the time and the log positions that the response reflects
+	Options []Option `json:"options"`          // the moves that lead onward first, built-in commands last
+	ETag    string   `json:"etag,omitempty"`   // names the state of the case that has these options; omitted for an opening
+	Caveat  string   `json:"caveat,omitempty"` // the case's doubt, as in the case itself; omitted if there is none
+	AsOf    AsOf     `json:"as_of"`            // the time and the log positions that the response reflects
 
 	// Case is the id of the case, or "" for an opening.
 	Case string `json:"-"`

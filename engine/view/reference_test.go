@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -66,7 +67,7 @@ func compare(t *testing.T, rows, want map[string][]string) {
 }
 
 func TestTheReferenceListsEveryRefusal(t *testing.T) {
-	source, want := readAll(t, "../casefile/*.go"), map[string][]string{}
+	source, want := readAll(t, "../casefile/*.go")+readAll(t, "../decider/*.go"), map[string][]string{}
 	for _, code := range matches(`\w +Code = "(\w+)"`, source) {
 		want[code] = casefile.RefusalArgs[casefile.Code(code)]
 	}
@@ -80,11 +81,11 @@ func TestTheReferenceListsEveryRefusal(t *testing.T) {
 }
 
 func TestTheReferenceListsEveryBuiltinAndObstacle(t *testing.T) {
-	source := readAll(t, "../casefile/*.go")
+	source := readAll(t, "../decider/*.go")
 	for heading, names := range map[string][]string{
-		"Built-in commands": casefile.BuiltinEvents(),
+		"Built-in commands": journal.BuiltinEvents(),
 		"Obstacles to a migration": slices.Concat(matches(`refuseMigration\("(\w+)"`, source),
-			matches(`"(\w+)", (?:text|d\.\w+Obstacle)`, readAll(t, "../casefile/migrate_check.go"))),
+			matches(`"(\w+)", (?:text|d\.\w+Obstacle)`, readAll(t, "../decider/migrate_check.go"))),
 	} {
 		want := map[string][]string{}
 		for _, name := range names {
@@ -98,7 +99,7 @@ func TestTheReferenceListsEveryBuiltinAndObstacle(t *testing.T) {
 func TestTheReferenceListsEveryEntry(t *testing.T) {
 	section, rows := reference(t, "Entries")
 	want := map[string][]string{}
-	for _, kind := range matches(`\w +Kind = "(\w+)"`, readAll(t, "../casefile/*.go")) {
+	for _, kind := range matches(`\w +Kind = "(\w+)"`, readAll(t, "../journal/*.go")) {
 		want[kind] = rows[kind]
 	}
 	compare(t, rows, want)
@@ -116,7 +117,7 @@ func TestTheReferenceListsEveryEntry(t *testing.T) {
 	c.Open("")
 	c.WorkAtRandom(1, 80)
 	for _, id := range c.CaseIDs(view.Query{}) {
-		for _, e := range c.CaseOf("ward", id).Journal {
+		for _, e := range c.CaseOf("ward", id).History {
 			var has map[string]any
 			text, _ := json.Marshal(e)
 			testcity.Must(t, json.Unmarshal(text, &has))
@@ -131,8 +132,8 @@ func TestTheReferenceListsEveryEntry(t *testing.T) {
 
 func TestTheReferenceListsEveryIndicator(t *testing.T) {
 	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}",
-		"{units}", "{parties}", "{lost}", "{working_seconds}", "{timer}", "{clock}")
-	standard, err := shipped.Framework("standard")
+		"{units}", "{parties}", "{lost}", "{working_seconds}")
+	standard, err := shipped.IndicatorSet("standard")
 	testcity.Must(t, err)
 	_, rows := reference(t, "Findings")
 	want := map[string][]string{}
@@ -155,39 +156,39 @@ func TestTheReferenceListsEveryIndicator(t *testing.T) {
 
 // notInJSON says, for each field of a case that its JSON omits, where a program gets the same facts.
 var notInJSON = map[string]string{
-	"Case.EarliestDueText":  "due, due_of and due_is_provisional",
-	"Case.DueRows":          "result, step, wait and clocks",
-	"Case.ResultDueText":    "result",
-	"CaseDetail.Dues":       "the response of Client.Deadlines",
-	"CaseDetail.Timeline":   "it is a drawing of journal, clocks, children and findings",
-	"Account.Notes":         "it is a wording of late_seconds, shares and clocks",
-	"AccountRow.Title":      "step",
-	"AccountRow.Note":       "it is a wording of the row's other fields",
-	"AccountRow.Spans":      "the spans of the account",
-	"AccountRow.Requests":   "the account of each of children",
-	"AccountRow.Ruling":     "the option rule in next, and the spans of the row",
-	"Account.Rulings":       "the entries of journal",
-	"Account.Revocable":     "the option rule in next",
-	"Span.Text":             "reason and party",
-	"Charge.Why":            "it is a wording of the spans of its row",
-	"Party.Title":           "the response of Client.District has the names",
-	"Office.Label":          "it is a wording of title and district",
-	"CaseDetail.Calendar":   "the response of Client.Calendar",
-	"CaseDetail.Ending":     "documents, decided, and what the entries of journal have issued",
-	"Progress.Calendar":     "zone",
-	"AsOf.Zone":             "zone",
-	"UntrustedClock.Zone":   "zone",
-	"AsOf.Unsettled":        "only the command line shows it",
-	"Progress.Now":          "as_of",
-	"Entry.Brief":           "it is a wording of the entry's other fields",
-	"RefusalDetail.Machine": "the response of Client.Procedure",
-	"Effect.Old":            "text",
-	"Effect.Outcome":        "text",
-	"Effect.Aside":          "text",
+	"Case.EarliestDueText":     "due, due_of and due_is_provisional",
+	"Case.DueRows":             "result, step, wait and timers",
+	"Case.ResultDueText":       "result",
+	"CaseDetail.Dues":          "the response of Client.Deadlines",
+	"CaseDetail.Timeline":      "it is a drawing of history, timers, children and findings",
+	"TimeBreakdown.Notes":      "it is a wording of late_seconds, shares and timers",
+	"BreakdownRow.Title":       "step",
+	"BreakdownRow.Note":        "it is a wording of the row's other fields",
+	"BreakdownRow.Spans":       "the spans of the breakdown",
+	"BreakdownRow.Requests":    "the breakdown of each of children",
+	"BreakdownRow.Ruling":      "the option rule in next, and the spans of the row",
+	"TimeBreakdown.Rulings":    "the entries of history",
+	"TimeBreakdown.Revocable":  "the option rule in next",
+	"Span.Text":                "reason and party",
+	"Charge.Why":               "it is a wording of the spans of its row",
+	"Party.Title":              "the response of Client.District has the names",
+	"Office.Label":             "it is a wording of title and district",
+	"CaseDetail.Calendar":      "the response of Client.Calendar",
+	"CaseDetail.ResultSummary": "documents, decided, and what the entries of history have issued",
+	"Progress.Calendar":        "zone",
+	"AsOf.Zone":                "zone",
+	"UntrustedClock.Zone":      "zone",
+	"AsOf.Unsettled":           "only the command line shows it",
+	"Progress.Now":             "as_of",
+	"Entry.Brief":              "it is a wording of the entry's other fields",
+	"RefusalDetail.Machine":    "the response of Client.Procedure",
+	"Effect.Old":               "text",
+	"Effect.Outcome":           "text",
+	"Effect.Aside":             "text",
 
 	"LinkedCase.DistrictTitle": "district, and the response of Client.Districts",
-	"FirstPromise.Message":     "it is a wording of due and status",
-	"Deduction.Message":        "it is a wording of its other fields and of the entry",
+	"OriginalDue.Message":      "it is a wording of due and status",
+	"Postponement.Message":     "it is a wording of its other fields and of the entry",
 }
 
 func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {
@@ -214,12 +215,12 @@ func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {
 	visit(reflect.TypeFor[view.CaseDetail]())
 }
 
-// A program must be able to name every stored kind without importing package casefile.
+// A program must be able to name every stored kind without importing package journal.
 func TestEveryKindOfEntryHasAConstant(t *testing.T) {
-	constants := matches(`Entry\w+ += casefile\.(\w+)`, readAll(t, "entry_kind.go"))
-	for _, kind := range matches(`(\w+) +Kind = "\w+"`, readAll(t, "../casefile/*.go")) {
+	constants := matches(`Entry\w+ += journal\.(\w+)`, readAll(t, "entry_kind.go"))
+	for _, kind := range matches(`(\w+) +Kind = "\w+"`, readAll(t, "../journal/*.go")) {
 		if !slices.Contains(constants, kind) {
-			t.Errorf("entry_kind.go lacks casefile.%s", kind)
+			t.Errorf("entry_kind.go lacks journal.%s", kind)
 		}
 	}
 }

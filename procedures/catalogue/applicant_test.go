@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/enginetest"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/procedure"
@@ -18,19 +18,19 @@ import (
 	shipped "github.com/motcua/motcua/procedures"
 )
 
-// applicantsMoves returns the moves of a procedure that an applicant can make, including the opening.
-func applicantsMoves(m *procedure.Machine) []*procedure.Move {
-	moves := []*procedure.Move{m.Open}
+// applicantTransitions returns the moves of a procedure that an applicant can make, including the opening.
+func applicantTransitions(m *procedure.Machine) []*procedure.Transition {
+	transitions := []*procedure.Transition{m.Open}
 	for _, state := range m.States {
-		moves = append(moves, state.Moves...)
+		transitions = append(transitions, state.Transitions...)
 	}
-	return slices.DeleteFunc(moves, func(mv *procedure.Move) bool { return !slices.Contains(mv.By, procedure.ByApplicant) })
+	return slices.DeleteFunc(transitions, func(trans *procedure.Transition) bool { return !slices.Contains(trans.By, procedure.ByApplicant) })
 }
 
 func TestAnApplicantGetsHelpWithEveryQuestion(t *testing.T) {
 	for _, m := range machines(t) {
-		for _, move := range applicantsMoves(m) {
-			for _, need := range move.Needs {
+		for _, transition := range applicantTransitions(m) {
+			for _, need := range transition.Needs {
 				document, field := m.Document(need.Name), m.Field(need.Name)
 				isAsked := field != nil && field.MayFill(procedure.ByApplicant)
 				switch {
@@ -46,7 +46,7 @@ func TestAnApplicantGetsHelpWithEveryQuestion(t *testing.T) {
 
 func TestEveryOfferCanRecordAnIncompleteApplication(t *testing.T) {
 	for _, m := range machines(t) {
-		if slices.Contains(m.Open.By, procedure.ByApplicant) && !casefile.MayOpenIncomplete(m) {
+		if slices.Contains(m.Open.By, procedure.ByApplicant) && !decider.MayOpenIncomplete(m) {
 			t.Errorf("%s has no supplement request in its first state", m.Name)
 		}
 	}
@@ -61,10 +61,10 @@ func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
 				continue
 			}
 
-			paid := m.SupplementMove(state)
+			paid := m.SupplementTransition(state)
 			next := m.NextOpenState(paid)
-			returns := func(mv *procedure.Move) bool { return mv.Branches[0].To == state.Name }
-			if !slices.Contains(paid.Needs, procedure.Need{Name: "payment_proof"}) || !slices.ContainsFunc(next.Moves, returns) {
+			returns := func(trans *procedure.Transition) bool { return trans.Branches[0].To == state.Name }
+			if !slices.Contains(paid.Needs, procedure.Need{Name: "payment_proof"}) || !slices.ContainsFunc(next.Transitions, returns) {
 				t.Errorf("%s: %s needs no proof, or %s cannot reject it", m.Name, paid.Event, next.Name)
 			}
 		}
@@ -167,7 +167,7 @@ func receiptDates(t *testing.T, name string, field *procedure.Field) (dates []st
 
 		var timers string
 		for _, start := range timerStart.FindAllStringSubmatch(line, -1) {
-			if start[1] != sla.Step {
+			if start[1] != sla.StepTimer {
 				timers += start[0]
 			}
 		}

@@ -28,7 +28,7 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-clocks:
+timers:
   legal:
     title: Thời hạn chứng thực | Time limit for certification
     basis: ["Nghị định 23/2015/NĐ-CP, Điều 7"]
@@ -44,7 +44,7 @@ states:
     owner: one_stop
     duty: "Đối chiếu bản sao với bản chính, tính phí, trình ký | Compare copies with the original, count the fee, submit for signature"
     within: 45 working minutes
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit for signature, to: sign}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, refusal_record], to: sign_refusal}
       more_time: {title: Hẹn lại theo thỏa thuận | Agree on more time, needs: [reason, consent], at_most: 1, extends: {legal: 2 working days, visit: 16 working hours}, issues: notice}
@@ -53,7 +53,7 @@ states:
     owner: signer
     duty: Ký chứng thực hoặc trả lại | Sign or send back
     within: 45 working minutes
-    moves:
+    transitions:
       sign: {title: Ký chứng thực | Sign, not_by: [submit], to: stamp}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, at_most: 2, to: compare}
   stamp:
@@ -61,7 +61,7 @@ states:
     owner: clerk
     duty: "Vào sổ, đóng dấu | Enter in the book, stamp"
     within: 15 working minutes
-    moves:
+    transitions:
       stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
@@ -69,7 +69,7 @@ states:
     duty: Trả kết quả cho người yêu cầu | Hand the result to the requester
     waits_for: applicant
     within: 1 year
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: done}
       reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: compare}
       uncollected: {title: Quá hạn không nhận | Never collected, after: expiry, to: lapsed}
@@ -78,7 +78,7 @@ states:
     owner: signer
     duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
     within: 45 working minutes
-    moves:
+    transitions:
       sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
       send_back: {needs: [reason], sends_back: true, to: compare}
   seal_refusal:
@@ -86,7 +86,7 @@ states:
     owner: clerk
     duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
     within: 15 working minutes
-    moves:
+    transitions:
       seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   collect_refusal:
     national_status: 9
@@ -94,7 +94,7 @@ states:
     duty: Trả văn bản từ chối | Hand over the refusal
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   done: {title: Đã trả kết quả | Done, outcome: done, national_status: 10}
   refused: {title: Từ chối chứng thực | Refused, outcome: refused, national_status: 8}

@@ -32,7 +32,7 @@ data:
   accused: {type: string, personal: true, title: Người bị tố cáo | Who is denounced}
   several_places: {type: boolean, title: Phải kiểm tra ở nhiều nơi | To be checked in several places}
   signs_remain: {type: boolean, title: Vẫn có dấu hiệu vi phạm | Signs of wrongdoing remain}
-clocks:
+timers:
   acceptance:
     title: Thời hạn xử lý ban đầu | Time limit for the first handling
     basis: ["Luật Tố cáo 2018, Điều 24"]
@@ -54,7 +54,7 @@ states:
     owner: reception
     duty: "Vào sổ mật, kiểm tra thẩm quyền | Register it under seal, see who is competent"
     within: 2 working days
-    moves:
+    transitions:
       propose: {title: Đề xuất thụ lý | Propose acceptance, to: decide_acceptance}
       # Within five working days, and the denouncer is told (Điều 24 khoản 2).
       not_competent: {title: Chuyển cơ quan có thẩm quyền | Pass to who is competent, needs: [reason], issues: notice, to: transferred}
@@ -63,7 +63,7 @@ states:
     owner: decider
     duty: "Quyết định thụ lý, lập tổ xác minh | Decide on acceptance, name the verification team"
     within: 5 working days
-    moves:
+    transitions:
       accept: {title: Thụ lý | Accept, needs: [acceptance], issues: notice, to: verify}
       decline: {title: Không thụ lý | Decline, needs: [reason], issues: refusal, to: declined}
   verify:
@@ -71,7 +71,7 @@ states:
     owner: inspector
     duty: "Xác minh, nghe người bị tố cáo giải trình, báo cáo | Verify, hear who is denounced, report"
     within: 22 days
-    moves:
+    transitions:
       report: {title: Báo cáo kết quả xác minh | Report, needs: [report], to: conclude}
       # Once for a complex matter, twice for a very complex one.
       extend: {title: Gia hạn vụ việc phức tạp | Extend a complex matter, by: decider, when: "!clocks.resolution.overdue", needs: [reason], at_most: 2, extends: {resolution: 30 days, visit: 30 days}, issues: notice}
@@ -81,7 +81,7 @@ states:
     owner: decider
     duty: Xét còn dấu hiệu vi phạm hay không | Decide whether signs of wrongdoing remain
     within: 3 working days
-    moves:
+    transitions:
       judge:
         title: Quyết định sau khi rút đơn | Decide after the withdrawal
         needs: [reason, signs_remain]
@@ -94,7 +94,7 @@ states:
     owner: decider
     duty: Kết luận nội dung tố cáo | Conclude
     within: 8 days
-    moves:
+    transitions:
       conclude: {title: Ban hành kết luận | Issue the conclusion, needs: [conclusion], not_by: [report], issues: result, to: concluded}
       verify_more: {title: Yêu cầu xác minh thêm | Ask for more verification, needs: [reason], sends_back: true, to: verify}
   concluded: {title: Đã kết luận | Concluded, outcome: done, national_status: 10}

@@ -89,16 +89,16 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 			atOpening, atAcceptance := p.splitFacts(facts)
 			script.WriteString(at + p.does("open "+name, "", p.Open, atOpening) + "\n")
 			if first := p.States[0]; first.Name == "arrived" && event == "received" {
-				script.WriteString(at + p.does("accept", first.Owner, &first.Moves[0], atAcceptance) + "\n")
+				script.WriteString(at + p.does("accept", first.Owner, &first.Transitions[0], atAcceptance) + "\n")
 			}
 		case "sweep":
 			script.WriteString(at + "sweep\n")
 		default:
-			owner, move := p.move(t, event)
+			owner, transition := p.transition(t, event)
 			if event == "supplied" { // the applicant must bring the document that bring has named as lacking
 				said = strings.TrimSpace(said + " " + p.bring(p.Documents[0].Name))
 			}
-			script.WriteString(at + p.does(event, owner, move, said) + "\n")
+			script.WriteString(at + p.does(event, owner, transition, said) + "\n")
 		}
 	}
 	writeFile(t, dir, "scenario.txt", []byte(script.String()))
@@ -133,8 +133,8 @@ func newPeople(t *testing.T, name string) *people {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, _, faults := source.Parse(name, b)
-	if err := faults.Err(); err != nil {
+	d, _, diags := source.Parse(name, b)
+	if err := diags.Err(); err != nil {
 		t.Fatal(err)
 	}
 	return &people{Definition: d}
@@ -155,27 +155,27 @@ func (p *people) splitFacts(facts string) (atOpening, atAcceptance string) {
 	return strings.TrimSpace(atOpening), strings.TrimSpace(atAcceptance)
 }
 
-// move returns the last state in the file that offers an event. If a paper can be requested
+// transition returns the last state in the file that offers an event. If a paper can be requested
 // both at the desk and later, that is the later one.
-func (p *people) move(t *testing.T, event string) (owner string, move *procedure.MoveDef) {
+func (p *people) transition(t *testing.T, event string) (owner string, transition *procedure.TransitionDef) {
 	t.Helper()
 	for _, s := range p.States {
-		for i := range s.Moves {
-			if s.Moves[i].Event == event {
-				owner, move = s.Owner, &s.Moves[i]
+		for i := range s.Transitions {
+			if s.Transitions[i].Event == event {
+				owner, transition = s.Owner, &s.Transitions[i]
 			}
 		}
 	}
-	if move == nil {
+	if transition == nil {
 		t.Fatalf("%s has no event %s", p.Name, event)
 	}
-	return owner, move
+	return owner, transition
 }
 
 // does returns the scenario command by which an entitled person makes a move.
-func (p *people) does(event, owner string, m *procedure.MoveDef, said string) string {
+func (p *people) does(event, owner string, m *procedure.TransitionDef, said string) string {
 	who := owner
-	if len(m.By) > 0 && m.By[0] != procedure.ByHolder {
+	if len(m.By) > 0 && m.By[0] != procedure.ByAssignee {
 		who = m.By[0]
 	}
 	words := []string{p.officer(who), event}

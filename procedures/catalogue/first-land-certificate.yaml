@@ -50,7 +50,7 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-clocks:
+timers:
   legal:
     title: Thời hạn cấp Giấy chứng nhận | Time limit for the certificate
     basis: ["Nghị định 101/2024/NĐ-CP; Nghị định 151/2025/NĐ-CP"]
@@ -71,7 +71,7 @@ states:
     owner: one_stop
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
-    moves:
+    transitions:
       # Only the desk gives remote_area. It must do so before the receipt, which after a request comes with supplied.
       accept: {title: Tiếp nhận | Accept, needs: ["remote_area?"], issues: receipt, to: check}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks, "remote_area?"], at_most: 1, issues: supplement_request, to: supplement}
@@ -81,7 +81,7 @@ states:
     owner: officer@kinh_te
     duty: "Kiểm tra nguồn gốc, hiện trạng, bản đồ | Check the origin, the site and the map"
     within: 7 working days
-    moves:
+    transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       post: {title: Niêm yết kết quả kiểm tra | Post what was found, needs: [site_record], issues: notice, to: posting}
   posting:
@@ -90,7 +90,7 @@ states:
     duty: "Niêm yết 15 ngày, nhận ý kiến | Keep it posted for 15 days, take objections"
     waits_for: date
     within: 15 days
-    moves:
+    transitions:
       object: {title: Có ý kiến phản đối | Somebody objects, by: [officer@kinh_te, one_stop], needs: [reason]}
       posted: {title: Hết thời gian niêm yết | The posting is over, after: expiry, to: conclude}
   conclude:
@@ -98,7 +98,7 @@ states:
     owner: head@kinh_te
     duty: "Xét ý kiến phản đối, kết luận đủ hay không đủ điều kiện | Weigh the objections, conclude"
     within: 3 working days
-    moves:
+    transitions:
       eligible: {title: "Đủ điều kiện, gửi cơ quan thuế | Eligible, send to the tax office", needs: [posting_record], take_back: false, to: tax}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [posting_record, reason, "draft?"], to: sign_refusal}
       send_back: {title: Trả lại để kiểm tra thêm | Send back, needs: [reason], sends_back: true, at_most: 1, to: check}
@@ -109,7 +109,7 @@ states:
     at: tax_office
     within: 5 working days
     warn_at: [1 working day after]
-    moves:
+    transitions:
       assessed: {title: Có thông báo nghĩa vụ tài chính | The tax notice has come, needs: [tax_notice], issues: [notice, tax_notice], to: payment}
   payment:
     national_status: 6
@@ -117,7 +117,7 @@ states:
     duty: Theo dõi việc nộp tiền | Follow up the payment
     waits_for: applicant
     within: 1 year
-    moves:
+    transitions:
       # The money goes to the Treasury. The applicant only hands in its receipt, which the next step must check.
       paid: {title: Nộp chứng từ nộp tiền | Hand in the proof of payment, by: [applicant, one_stop], needs: [payment_proof], to: print}
       unpaid: {title: Không nộp tiền | Never paid, after: expiry, issues: notice, to: lapsed}
@@ -126,7 +126,7 @@ states:
     owner: officer@kinh_te
     duty: "Đối chiếu chứng từ nộp tiền, in Giấy chứng nhận | Check the proof of payment, print the certificate"
     within: 4 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit for signature, needs: ["draft?"], to: sign}
       reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, at_most: 2, to: payment}
   sign:
@@ -134,7 +134,7 @@ states:
     owner: signer
     duty: Ký Giấy chứng nhận hoặc trả lại | Sign the certificate or send it back
     within: 3 working days
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: record}
       send_back: {needs: [reason], sends_back: true, at_most: 1, to: print}
   record:
@@ -142,7 +142,7 @@ states:
     owner: clerk
     duty: "Vào sổ, đóng dấu, chuyển Bộ phận Một cửa | Enter it in the book, stamp it, pass it to the one-stop desk"
     within: 1 working day
-    moves:
+    transitions:
       recorded: {title: Đã vào sổ | Entered, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
@@ -150,7 +150,7 @@ states:
     duty: Trả Giấy chứng nhận | Hand the certificate over
     waits_for: applicant
     within: Người sử dụng đất đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: certified}
       reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: print}
   sign_refusal:
@@ -158,7 +158,7 @@ states:
     owner: signer
     duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
     within: 3 working days
-    moves:
+    transitions:
       sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
       send_back: {needs: [reason], sends_back: true, to: conclude}
   seal_refusal:
@@ -166,7 +166,7 @@ states:
     owner: clerk
     duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
     within: 1 working day
-    moves:
+    transitions:
       seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   collect_refusal:
     national_status: 9
@@ -174,7 +174,7 @@ states:
     duty: Trả văn bản từ chối | Hand over the refusal
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
@@ -182,7 +182,7 @@ states:
     duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["application?", "land_papers?"], issues: receipt, to: check}
       lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   certified: {title: Đã cấp Giấy chứng nhận | Certified, outcome: done, national_status: 10}

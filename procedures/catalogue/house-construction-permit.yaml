@@ -60,7 +60,7 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-clocks:
+timers:
   legal:
     title: Thời hạn cấp giấy phép | Time limit for the permit
     basis: ["Nghị quyết 66.18/2026"]
@@ -78,7 +78,7 @@ states:
     owner: one_stop
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
-    moves:
+    transitions:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: check}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
@@ -87,7 +87,7 @@ states:
     owner: officer@kinh_te
     duty: "Thẩm định hồ sơ, định ngày kiểm tra thực địa | Appraise the dossier, fix the site visit"
     within: 3 working days
-    moves:
+    transitions:
       checked: {title: Hồ sơ đạt | The dossier is in order, needs: [near_infrastructure], to: inspect}
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       guide: {title: Hướng dẫn hoàn thiện bằng văn bản | Give written guidance, when: count.request_supplement > 0, needs: [guidance], at_most: 1, issues: [notice, guidance]}
@@ -101,7 +101,7 @@ states:
     opens:
       fire: {at: fire_police, within: 12 days, silence: agrees, when: data.floors > 6, with: {question: application, drawings: drawings}}
       network: {at: infrastructure, within: 12 days, silence: agrees, when: data.near_infrastructure, with: {question: application, drawings: drawings}}
-    moves:
+    transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       inspected: {title: Xong kiểm tra thực địa | Site inspected, needs: [site_record], to: consult}
   consult:
@@ -110,14 +110,14 @@ states:
     duty: Theo dõi ý kiến cơ quan được hỏi | Follow up the bodies that were asked
     waits_for: child
     within: 12 days
-    moves:
+    transitions:
       answered: {title: Đủ ý kiến hoặc hết hạn | All have answered or are out of time, after: all children, to: review}
   review:
     national_status: 4
     owner: head@kinh_te
     duty: "Xem xét, trình ký cấp hoặc từ chối | Review, submit a permit or a refusal for signature"
     within: 1 working day
-    moves:
+    transitions:
       submit:
         title: Trình ký | Submit for signature
         needs: ["draft?"]
@@ -131,7 +131,7 @@ states:
     owner: signer
     duty: "Ký kết quả hoặc trả lại | Sign the result or send it back"
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [checked, inspected, submit], to: stamp}
       send_back: {needs: [reason], sends_back: true, to: review}
   stamp:
@@ -139,7 +139,7 @@ states:
     owner: clerk
     duty: "Đóng dấu bản vẽ, chuyển Bộ phận Một cửa | Stamp the drawings, pass to the one-stop desk"
     within: 4 working hours
-    moves:
+    transitions:
       stamped: {title: Đã đóng dấu | Stamped, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
@@ -147,7 +147,7 @@ states:
     duty: Trả giấy phép | Hand the permit over
     waits_for: applicant
     within: Chủ đầu tư đến nhận lúc nào cũng được | The owner may collect it at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: granted}
       reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: review}
   sign_refusal:
@@ -155,7 +155,7 @@ states:
     owner: signer
     duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
     within: 1 working day
-    moves:
+    transitions:
       sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [checked, inspected, propose_refusal], to: seal_refusal}
       send_back: {needs: [reason], sends_back: true, to: check}
   seal_refusal:
@@ -163,7 +163,7 @@ states:
     owner: clerk
     duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
     within: 4 working hours
-    moves:
+    transitions:
       seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   collect_refusal:
     national_status: 9
@@ -171,7 +171,7 @@ states:
     duty: Trả văn bản từ chối | Hand over the refusal
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
@@ -179,7 +179,7 @@ states:
     duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
     waits_for: applicant
     within: 90 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["application?", "land_title?", "drawings?", "neighbour_undertaking?"], issues: receipt, to: check}
       lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   granted: {title: Đã cấp giấy phép | Permit granted, outcome: done, national_status: 10}

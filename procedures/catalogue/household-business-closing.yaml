@@ -43,7 +43,7 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-clocks:
+timers:
   legal:
     title: Thời hạn giải quyết | Time limit
     basis: ["Nghị định 168/2025/NĐ-CP"]
@@ -62,7 +62,7 @@ states:
     owner: one_stop
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
-    moves:
+    transitions:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: examine}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
@@ -71,7 +71,7 @@ states:
     owner: officer@kinh_te
     duty: "Hỏi cơ quan thuế, trình ký thông báo | Ask the tax office, submit the notice for signature"
     within: 12 working hours
-    moves:
+    transitions:
       ask_taxes: {title: Hỏi cơ quan thuế | Ask the tax office, at_most: 1, take_back: false, to: taxes}
       submit:
         title: Trình ký | Submit for signature
@@ -87,14 +87,14 @@ states:
     at: tax_office
     within: 5 working days
     warn_at: [1 working day after]
-    moves:
+    transitions:
       answered: {title: Cơ quan thuế đã trả lời | The tax office has answered, needs: [tax_reply, taxes_settled], to: examine}
   sign:
     national_status: 4
     owner: head@kinh_te
     duty: Ký thông báo hoặc trả lại | Sign the notice or send it back
     within: 4 working hours
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], needs: ["signed?", "result_number?"], issues: result, to: collect}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, at_most: 2, to: examine}
   collect:
@@ -103,7 +103,7 @@ states:
     duty: Trả thông báo chấm dứt hoạt động | Hand the notice of closing over
     waits_for: applicant
     within: Chủ hộ đến nhận lúc nào cũng được | The owner may collect it at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: closed}
       reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: examine}
   sign_refusal:
@@ -111,7 +111,7 @@ states:
     owner: head@kinh_te
     duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
     within: 4 working hours
-    moves:
+    transitions:
       sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
       send_back: {needs: [reason], sends_back: true, to: examine}
   collect_refusal:
@@ -120,7 +120,7 @@ states:
     duty: Trả văn bản từ chối | Hand over the refusal
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
@@ -128,7 +128,7 @@ states:
     duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["notice?", "certificate?"], issues: receipt, to: examine}
       lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   closed: {title: Đã chấm dứt hoạt động | Closed, outcome: done, national_status: 10}

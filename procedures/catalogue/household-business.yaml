@@ -44,7 +44,7 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-clocks:
+timers:
   legal:
     title: Thời hạn đăng ký | Time limit for the registration
     basis: ["Nghị định 168/2025/NĐ-CP"]
@@ -62,7 +62,7 @@ states:
     owner: one_stop
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
-    moves:
+    transitions:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: examine}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
@@ -71,7 +71,7 @@ states:
     owner: officer@kinh_te
     duty: "Kiểm tra tên, ngành nghề, đối chiếu với thuế | Check name and trade, compare with the tax office"
     within: 12 working hours
-    moves:
+    transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       submit: {title: Trình ký | Submit for signature, needs: [tax_reply, "draft?"], to: sign}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
@@ -80,7 +80,7 @@ states:
     owner: head@kinh_te
     duty: Ký giấy chứng nhận hoặc trả lại | Sign the certificate or send it back
     within: 4 working hours
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: issue}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, to: examine}
   issue:
@@ -88,7 +88,7 @@ states:
     owner: clerk
     duty: "Cấp số, đóng dấu, gửi thuế | Number, stamp, send to the tax office"
     within: 4 working hours
-    moves:
+    transitions:
       issued: {title: Đã cấp số | Numbered, needs: ["signed?", "result_number?"], issues: result, to: collect}
   collect:
     national_status: 9
@@ -96,7 +96,7 @@ states:
     duty: "Thu lệ phí, trả giấy chứng nhận | Take the fee, hand the certificate over"
     waits_for: applicant
     within: Chủ hộ đến nhận lúc nào cũng được | The owner may collect it at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: registered}
       reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: examine}
   sign_refusal:
@@ -104,7 +104,7 @@ states:
     owner: head@kinh_te
     duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
     within: 4 working hours
-    moves:
+    transitions:
       sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, not_by: [propose_refusal], to: seal_refusal}
       send_back: {needs: [reason], sends_back: true, to: examine}
   seal_refusal:
@@ -112,7 +112,7 @@ states:
     owner: clerk
     duty: "Cấp số, đóng dấu văn bản từ chối | Number and seal the refusal"
     within: 4 working hours
-    moves:
+    transitions:
       seal_refusal: {title: Đã đóng dấu văn bản từ chối | Refusal sealed, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   collect_refusal:
     national_status: 9
@@ -120,7 +120,7 @@ states:
     duty: Trả văn bản từ chối | Hand over the refusal
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
@@ -128,7 +128,7 @@ states:
     duty: Theo dõi việc sửa hồ sơ | Follow up the corrected dossier
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã nộp hồ sơ sửa lại | Corrected, by: [applicant, one_stop], needs: ["application?", "business_name?", "family_minutes?", "authorisation?"], issues: receipt, to: examine}
       lapse: {title: Không nộp lại | Never corrected, after: expiry, issues: notice, to: lapsed}
   registered: {title: Đã đăng ký | Registered, outcome: done, national_status: 10}

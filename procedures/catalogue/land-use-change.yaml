@@ -50,7 +50,7 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-clocks:
+timers:
   legal:
     title: Thời hạn giải quyết | Time limit
     basis: ["Luật Đất đai 2024, Điều 227; Nghị định 151/2025/NĐ-CP"]
@@ -71,7 +71,7 @@ states:
     owner: one_stop
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
-    moves:
+    transitions:
       # Only the desk gives remote_area. It must do so before the receipt, which after a request comes with supplied.
       accept: {title: Tiếp nhận | Accept, needs: ["remote_area?"], issues: receipt, to: check}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks, "remote_area?"], at_most: 1, issues: supplement_request, to: supplement}
@@ -81,7 +81,7 @@ states:
     owner: officer@kinh_te
     duty: "Đối chiếu quy hoạch, kiểm tra thực địa, trình | Compare with the plan, visit the site, submit"
     within: 6 working days
-    moves:
+    transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       submit: {title: Trình lãnh đạo phòng | Submit to the head of the division, needs: [site_record, fits_plan, "draft?"], to: review}
   review:
@@ -89,7 +89,7 @@ states:
     owner: head@kinh_te
     duty: "Xem xét, trình Chủ tịch | Review, submit to the chairman"
     within: 2 working days
-    moves:
+    transitions:
       forward_up: {title: Trình Chủ tịch | Submit to the chairman, not_by: [submit], to: decide}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, at_most: 2, to: check}
   decide:
@@ -97,7 +97,7 @@ states:
     owner: signer
     duty: Quyết định cho phép hoặc từ chối | Allow it or refuse
     within: 2 working days
-    moves:
+    transitions:
       allow:
         title: Cho phép chuyển mục đích | Allow the change
         take_back: false
@@ -113,7 +113,7 @@ states:
     at: tax_office
     within: 10 working days
     warn_at: [1 working day after]
-    moves:
+    transitions:
       assessed: {title: Có thông báo tiền sử dụng đất | The notice of the fee has come, needs: [tax_notice], issues: [notice, tax_notice], to: payment}
   payment:
     national_status: 6
@@ -121,7 +121,7 @@ states:
     duty: Theo dõi việc nộp tiền | Follow up the payment
     waits_for: applicant
     within: Người sử dụng đất nộp khi nào thì tính tiếp khi đó | The office goes on when it is paid
-    moves:
+    transitions:
       # The money goes to the Treasury. The applicant only hands in its receipt, which the next step must check.
       paid: {title: Nộp chứng từ nộp tiền | Hand in the proof of payment, by: [applicant, one_stop], needs: [payment_proof], to: update}
   update:
@@ -129,7 +129,7 @@ states:
     owner: officer@kinh_te
     duty: "Đối chiếu chứng từ nộp tiền, cập nhật hồ sơ địa chính, Giấy chứng nhận | Check the proof of payment, update the land records and the certificate"
     within: 5 working days
-    moves:
+    transitions:
       updated: {title: Đã cập nhật | Updated, needs: ["signed?", "result_number?"], issues: result, to: collect}
       reject_proof: {title: Chứng từ chưa hợp lệ | The proof of payment is not valid, needs: [reason], issues: notice, sends_back: true, at_most: 2, to: payment}
   collect:
@@ -138,7 +138,7 @@ states:
     duty: Trả quyết định và Giấy chứng nhận | Hand over the decision and the certificate
     waits_for: applicant
     within: Người sử dụng đất đến nhận lúc nào cũng được | They may be collected at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: changed}
       reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: update}
   collect_refusal:
@@ -147,7 +147,7 @@ states:
     duty: Trả văn bản từ chối | Hand over the refusal
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
@@ -155,7 +155,7 @@ states:
     duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["application?", "certificate?"], issues: receipt, to: check}
       lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   changed: {title: Đã chuyển mục đích sử dụng | Changed, outcome: done, national_status: 10}

@@ -38,9 +38,9 @@ func TestCatalogueIsSound(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			machine, _, faults := source.Lint(file, b, lookup)
+			machine, _, diags := source.Lint(file, b, lookup)
 			expected := warned[file]
-			for _, f := range faults {
+			for _, f := range diags {
 				if f.Warning && len(expected) > 0 && expected[0] == f.Code {
 					expected = expected[1:]
 					continue
@@ -69,20 +69,20 @@ func TestCatalogueIsSound(t *testing.T) {
 // Every move that needs a number refuses values below 1: nobody gets -3 copies.
 func TestNumbersHaveALeastValue(t *testing.T) {
 	for _, m := range machines(t) {
-		moves := []*procedure.Move{m.Open}
+		transitions := []*procedure.Transition{m.Open}
 		for _, s := range m.States {
-			moves = append(moves, s.Moves...)
+			transitions = append(transitions, s.Transitions...)
 		}
-		for _, mv := range moves {
-			for _, n := range mv.Needs {
+		for _, trans := range transitions {
+			for _, n := range trans.Needs {
 				f := m.Field(n.Name)
 				if f == nil || f.Type != procedure.Integer && f.Type != procedure.Money || f.Name == procedure.FeePaid { // the engine refuses a negative fee
 					continue
 				}
-				if f.Min != "1" && !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
+				if f.Min != "1" && !slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool {
 					return !b.Refuse.IsZero() && b.When != nil && strings.Contains(b.When.Source, "data."+n.Name+" < 1")
 				}) {
-					t.Errorf("%s, %s: any %s will do", m.Name, mv.Event, n.Name)
+					t.Errorf("%s, %s: any %s will do", m.Name, trans.Event, n.Name)
 				}
 			}
 		}
@@ -104,9 +104,9 @@ func machines(t *testing.T) []*procedure.Machine {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, _, faults := source.Procedure(file, b, lookup)
+		m, _, diags := source.Procedure(file, b, lookup)
 		if m == nil {
-			t.Fatalf("Procedure(%s) gave no machine: %v", file, faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", file, diags)
 		}
 		all = append(all, m)
 	}
@@ -119,9 +119,9 @@ func TestNationalStatuses(t *testing.T) {
 	for _, m := range machines(t) {
 		asked := map[string]bool{} // entered by a request for papers
 		for _, s := range m.States {
-			for _, mv := range s.Moves {
-				if slices.Contains(mv.Issues, procedure.SupplementRequest) {
-					asked[mv.Branches[0].To] = true
+			for _, trans := range s.Transitions {
+				if slices.Contains(trans.Issues, procedure.SupplementRequest) {
+					asked[trans.Branches[0].To] = true
 				}
 			}
 		}
@@ -156,7 +156,7 @@ func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 		if arrived == nil {
 			continue
 		}
-		if len(arrived.Within.Limits) == 0 || !slices.Contains(arrived.Move("accept").Issues, procedure.Receipt) {
+		if len(arrived.Within.Limits) == 0 || !slices.Contains(arrived.Transition("accept").Issues, procedure.Receipt) {
 			t.Errorf("%s: no limit before the receipt, or no receipt", m.Name)
 		}
 		long := false
@@ -167,7 +167,7 @@ func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 			long = long || k.Within.Limits[0].Limit.Unit != calendar.SameDay
 		}
 		apologises := slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-			return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return slices.Contains(mv.Issues, procedure.Apology) })
+			return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool { return slices.Contains(trans.Issues, procedure.Apology) })
 		})
 		if long && !apologises {
 			t.Errorf("%s: nobody can apologise and give a new date", m.Name)
@@ -188,8 +188,10 @@ func TestEveryProcedureHasAScenario(t *testing.T) {
 
 // Every procedure that a desk receives ends as the template does, whether it follows the template or is written out.
 func TestEveryProcedureEndsTheSameWay(t *testing.T) {
-	takes := func(mv *procedure.Move, names ...string) bool {
-		return !slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(mv.Needs, procedure.Need{Name: name, Optional: true}) })
+	takes := func(trans *procedure.Transition, names ...string) bool {
+		return !slices.ContainsFunc(names, func(name string) bool {
+			return !slices.Contains(trans.Needs, procedure.Need{Name: name, Optional: true})
+		})
 	}
 	for _, m := range machines(t) {
 		if !slices.Contains(m.Open.By, "one_stop") {
@@ -197,21 +199,21 @@ func TestEveryProcedureEndsTheSameWay(t *testing.T) {
 		}
 		decides, isBundle := false, strings.HasSuffix(m.Name, "-bundle") // whose parts are signed
 		for _, s := range m.States {
-			for _, mv := range s.Moves {
-				last := m.State(mv.Branches[len(mv.Branches)-1].To)
-				isResult, isRefusal := slices.Contains(mv.Issues, procedure.Result), slices.Contains(mv.Issues, procedure.Refusal) && s.Name != "arrived"
+			for _, trans := range s.Transitions {
+				last := m.State(trans.Branches[len(trans.Branches)-1].To)
+				isResult, isRefusal := slices.Contains(trans.Issues, procedure.Result), slices.Contains(trans.Issues, procedure.Refusal) && s.Name != "arrived"
 				decides = decides || isResult
-				switch at := m.Name + ", " + s.Name + "." + mv.Event; {
-				case (isResult || isRefusal) && !isBundle && !takes(mv, procedure.Signed, procedure.ResultNumber):
+				switch at := m.Name + ", " + s.Name + "." + trans.Event; {
+				case (isResult || isRefusal) && !isBundle && !takes(trans, procedure.Signed, procedure.ResultNumber):
 					t.Errorf("%s takes no signed file or no number", at)
 				case isRefusal && last.Name != "collect_refusal":
 					t.Errorf("%s: the refusal is not handed over", at)
 				case isRefusal && !isBundle && s.Agency.IsZero() && s.Owner != "clerk" && s.Owner != "signer" && !strings.HasPrefix(s.Owner, "head@"):
 					t.Errorf("%s: nobody signs the refusal", at)
-				case (isResult || isRefusal) && m.Field(procedure.IsPart) != nil && !m.State(mv.Branches[0].To).Final():
+				case (isResult || isRefusal) && m.Field(procedure.IsPart) != nil && !m.State(trans.Branches[0].To).Final():
 					t.Errorf("%s: a part does not end when it is decided", at)
-				case mv.Event == "give_result" && (isResult || !takes(mv, procedure.CollectedBy, procedure.PostalCode, procedure.FeePaid)),
-					mv.Event == "give_refusal" && !takes(mv, procedure.CollectedBy, procedure.PostalCode):
+				case trans.Event == "give_result" && (isResult || !takes(trans, procedure.CollectedBy, procedure.PostalCode, procedure.FeePaid)),
+					trans.Event == "give_refusal" && !takes(trans, procedure.CollectedBy, procedure.PostalCode):
 					t.Errorf("%s is not the hand-over of the template", at)
 				case last != nil && last.Outcome == procedure.Refused && s.Name != "arrived" && s.Name != "collect_refusal":
 					t.Errorf("%s refuses without a hand-over", at)
@@ -236,7 +238,7 @@ func TestAWrongResultCanBeReissued(t *testing.T) {
 				continue
 			}
 
-			reissue := s.Move(procedure.ReissueEvent)
+			reissue := s.Transition(procedure.ReissueEvent)
 			if reissue == nil || !slices.Contains(reissue.Needs, procedure.Need{Name: procedure.NeedReason}) {
 				t.Errorf("%s: %s has no reissue that needs a reason", m.Name, s.Name)
 				continue

@@ -44,7 +44,7 @@ states:
     within:
       - {when: has(data.must_verify) && data.must_verify, within: 4 working days}
       - 2 working days
-    moves:
+    transitions:
       record_result: {title: Ghi nhận kết quả | Record the result, needs: ["signed?", "result_number?"], issues: result, to: done}
       record_refusal: {title: Ghi nhận từ chối | Record a refusal, needs: [reason, "signed?", "result_number?"], issues: refusal, to: refused}
   identity_card:
@@ -53,7 +53,7 @@ states:
     duty: Ghi nhận trả lời về việc cấp thẻ căn cước | Record the answer on the identity card
     at: commune_police
     within: 2 working days
-    moves:
+    transitions:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}
       record_refusal: {needs: [reason, "signed?", "result_number?"], issues: refusal, to: refused}
   insurance_card:
@@ -62,7 +62,7 @@ states:
     duty: Ghi nhận trả lời về việc cấp thẻ bảo hiểm y tế | Record the answer on the health-insurance card
     at: social_insurance
     within: 2 working days
-    moves:
+    transitions:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}
       record_refusal: {needs: [reason, "signed?", "result_number?"], issues: refusal, to: refused}
   removal:
@@ -71,7 +71,7 @@ states:
     duty: Ghi nhận trả lời về việc xóa đăng ký thường trú | Record the answer on the removal of the residence
     at: commune_police
     within: 1 working day
-    moves:
+    transitions:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}
       record_refusal: {needs: [reason, "signed?", "result_number?"], issues: refusal, to: refused}
   survivor_benefit:
@@ -80,7 +80,7 @@ states:
     duty: Ghi nhận trả lời về việc giải quyết chế độ tử tuất | Record the answer on the survivors' benefit
     at: social_insurance
     within: 10 working days
-    moves:
+    transitions:
       record_result: {needs: ["signed?", "result_number?"], issues: result, to: done}
       record_refusal: {needs: [reason, "signed?", "result_number?"], issues: refusal, to: refused}
   done: {title: Đã có kết quả | Granted, outcome: done, national_status: 10}

@@ -43,7 +43,7 @@ data:
   collected_by: {type: string, personal: true, title: Người nhận | Collected by}
   postal_code: {type: string, personal: true, title: Mã vận đơn bưu chính | Postal tracking code}
   fee_paid: {type: money, title: "Phí, lệ phí đã thu | Fee paid"}
-clocks:
+timers:
   legal:
     title: Thời hạn quyết định | Time limit to decide
     basis: ["Nghị định 20/2021/NĐ-CP, Điều 8"]
@@ -61,7 +61,7 @@ states:
     owner: one_stop
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
-    moves:
+    transitions:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: review}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
@@ -70,7 +70,7 @@ states:
     owner: officer@van_hoa_xa_hoi
     duty: "Xét hồ sơ, đến nhà khi cần, lập danh sách niêm yết | Review it, visit the home where needed, prepare the posting"
     within: 4 working days
-    moves:
+    transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       post: {title: Niêm yết tại trụ sở | Post it at the office, issues: notice, to: posting}
       propose_refusal: {title: Trình từ chối | Propose a refusal, needs: [reason, "draft?"], to: sign_refusal}
@@ -80,7 +80,7 @@ states:
     duty: "Niêm yết, nhận ý kiến | Keep it posted, take objections"
     waits_for: date
     within: 2 working days
-    moves:
+    transitions:
       object: {title: Có khiếu nại | Somebody objects, by: [officer@van_hoa_xa_hoi, one_stop], needs: [reason]}
       posted: {title: Hết thời gian niêm yết | The posting is over, after: expiry, to: conclude}
   conclude:
@@ -88,7 +88,7 @@ states:
     owner: head@van_hoa_xa_hoi
     duty: "Xem kết quả niêm yết, trình quyết định | See what the posting brought, submit the decision"
     within: 1 working day
-    moves:
+    transitions:
       look_into: {title: Kéo dài để xác minh khiếu nại | More time to look into the objection, when: count.object > 0, needs: [reason], at_most: 1, extends: {legal: 7 working days, visit: 7 working days}, issues: notice}
       submit:
         title: Trình ký | Submit for signature
@@ -102,7 +102,7 @@ states:
     owner: signer
     duty: Ký quyết định hoặc từ chối | Sign the decision or refuse
     within: 2 working days
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], needs: ["signed?", "result_number?"], issues: result, to: collect}
       sign_refusal: {title: Ký văn bản từ chối | Sign the refusal, needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
   collect:
@@ -111,7 +111,7 @@ states:
     duty: "Trả quyết định, gửi nơi chi trả | Hand the decision over, send it to the payer"
     waits_for: applicant
     within: Người hưởng đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, needs: ["collected_by?", "postal_code?", "fee_paid?"], to: granted}
       reissue: {title: Làm lại kết quả bị sai | Reissue a wrong result, needs: [reason], sends_back: true, to: review}
   sign_refusal:
@@ -119,7 +119,7 @@ states:
     owner: signer
     duty: Ký văn bản từ chối hoặc trả lại | Sign the refusal or send it back
     within: 2 working days
-    moves:
+    transitions:
       sign_refusal: {not_by: [propose_refusal], needs: [reason, "signed?", "result_number?"], issues: refusal, to: collect_refusal}
       send_back: {needs: [reason], sends_back: true, to: review}
   collect_refusal:
@@ -128,7 +128,7 @@ states:
     duty: Trả văn bản từ chối | Hand over the refusal
     waits_for: applicant
     within: Người nộp đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give_refusal: {title: Trả văn bản từ chối | Hand over the refusal, needs: ["collected_by?", "postal_code?"], to: refused}
   supplement:
     national_status: 5
@@ -136,7 +136,7 @@ states:
     duty: Theo dõi việc bổ sung hồ sơ | Follow up what is missing
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["declaration?", "grounds?"], issues: receipt, to: review}
       lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}
   granted: {title: Đã có quyết định trợ cấp | Granted, outcome: done, national_status: 10}

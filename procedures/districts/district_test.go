@@ -34,9 +34,9 @@ func samples(t *testing.T) (map[string]*organisation.File, map[string]*procedure
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, d, faults := source.Procedure(name, b, procedures.Load)
+		m, d, diags := source.Procedure(name, b, procedures.Load)
 		if m == nil {
-			t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", name, diags)
 		}
 		machines[name], definitions[name] = m, d
 	}
@@ -144,14 +144,14 @@ func TestDutiesCanBeSeparated(t *testing.T) {
 	for name, f := range files {
 		for _, m := range all {
 			for _, s := range m.States {
-				for _, mv := range s.Moves {
-					if len(mv.NotBy) == 0 || !slices.Contains(mv.By, procedure.ByHolder) {
+				for _, trans := range s.Transitions {
+					if len(trans.NotBy) == 0 || !slices.Contains(trans.By, procedure.ByAssignee) {
 						continue
 					}
 					makers := map[string]bool{}
 					for _, o := range m.States {
-						for _, other := range o.Moves {
-							if slices.Contains(mv.NotBy, other.Event) {
+						for _, other := range o.Transitions {
+							if slices.Contains(trans.NotBy, other.Event) {
 								for _, unit := range bound(f, m.Name, o.Owner) {
 									for _, officer := range holders(f, unit, o.Owner) {
 										makers[officer] = true
@@ -163,7 +163,7 @@ func TestDutiesCanBeSeparated(t *testing.T) {
 					for _, unit := range bound(f, m.Name, s.Owner) {
 						own := holders(f, unit, s.Owner)
 						if len(own) == 1 && makers[own[0]] {
-							t.Errorf("%s: %s.%s.%s can only be made by %s, who may have made %v", name, m.Name, s.Name, mv.Event, own[0], mv.NotBy)
+							t.Errorf("%s: %s.%s.%s can only be made by %s, who may have made %v", name, m.Name, s.Name, trans.Event, own[0], trans.NotBy)
 						}
 					}
 				}

@@ -19,7 +19,7 @@ data:
     help: "Tên người, địa danh hoặc sự kiện, kèm năm nếu biết. | A name, a place or an event, with the years if you know them."}
   fee_due: {type: money, min: 1, title: Phí phải nộp | Fee}
   fee_paid: {type: money, title: Số tiền đã nộp | Amount paid}
-clocks:
+timers:
   legal:
     title: Thời hạn tra cứu | Time for the search
     basis: ["Nội quy lưu trữ, Điều 4 (rules of the record office, rule 4)"]
@@ -34,7 +34,7 @@ states:
     owner: archivist
     duty: "Tìm tài liệu, tính phí và hướng dẫn cách nộp | Find the records, work out the fee and say how to pay it"
     within: 3 working days
-    moves:
+    transitions:
       charge:
         title: Yêu cầu nộp phí | Ask for the fee
         needs: [fee_due, reason, "invoice?"] # the reason tells the applicant where and how to pay
@@ -49,7 +49,7 @@ states:
     waits_for: applicant
     task: payment
     within: 10 days
-    moves:
+    transitions:
       paid:
         title: Đã nộp phí | Paid
         by: [program, cashier]
@@ -62,7 +62,7 @@ states:
     owner: archivist
     duty: Sao chụp tài liệu | Copy the records
     within: 2 working days
-    moves:
+    transitions:
       send: {title: Gửi bản sao | Send the copies, needs: [copies], issues: result, to: done}
   done: {title: Đã gửi bản sao | The copies were sent, outcome: done}
   refused: {title: Không tìm thấy tài liệu | Nothing found, outcome: refused}

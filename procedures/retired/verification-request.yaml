@@ -14,7 +14,7 @@ roles:
 documents:
   inquiry: Văn bản đề nghị xác minh | Request for verification
   reply: Văn bản trả lời | Reply
-clocks:
+timers:
   answer:
     title: Thời hạn trả lời | Time limit to answer
     basis: ["Nghị định 123/2015/NĐ-CP"]
@@ -27,7 +27,7 @@ states:
     owner: verifier
     duty: "Tra cứu, trả lời nơi hỏi | Look it up, answer"
     within: 3 working days
-    moves:
+    transitions:
       confirm: {title: Xác nhận | Confirm, needs: [reply], issues: notice, to: confirmed}
       cannot: {title: Không xác minh được | Cannot be verified, needs: [reply, reason], issues: notice, to: unknown}
       silence: {title: Không trả lời | No answer, after: expiry, to: silent}

@@ -21,7 +21,7 @@ data:                        # fields of the case; personal: the journal does no
   fee: {type: decimal, min: 0, by: office, title: Fee paid}   # by: office keeps it out of the applicant's form; money takes only whole amounts
   # postcode: {type: string, pattern: '[A-Z0-9 ]{5,8}', title: Postcode, help: In capitals.}   # a pattern needs help
 
-clocks:                      # limits of the whole case
+timers:                      # limits of the whole case
   statutory: {title: Time for a decision, basis: ["The Act, section …"], within: 28 days, starts: [assess], warn_at: [7 days before]}
 
 open: {title: Apply, by: [applicant, desk], needs: [applicant_name, application, "fee?"], issues: receipt, to: assess}
@@ -34,13 +34,13 @@ states:                      # who holds the case, what they must do, and by whe
     owner: officer
     duty: Assess the application
     within: 10 working days
-    moves:
+    transitions:
       recommend: {title: Recommend, to: decide}
   decide:
     owner: signer
     duty: Grant or refuse
     within: 3 working days
-    moves:                   # the applicant gets the papers of a move that issues something, and the reason of a refusal
+    transitions:                   # the applicant gets the papers of a move that issues something, and the reason of a refusal
       grant: {title: Grant, needs: [decision], issues: result, to: granted}
       refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
   granted: {title: Granted, outcome: done}

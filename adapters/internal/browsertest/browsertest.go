@@ -339,20 +339,20 @@ func (b *Browser) Print(name string) (sheets int) {
 // Inspect reports the [Browser.Faults] of the page as errors of the test.
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
-	for _, fault := range b.Faults(name) {
-		b.t.Errorf("%s: %s", name, fault)
+	for _, diag := range b.Problems(name) {
+		b.t.Errorf("%s: %s", name, diag)
 	}
 }
 
-// Faults returns what axe-core finds on the page, and whether the page is wider than a phone or a
+// Problems returns what axe-core finds on the page, and whether the page is wider than a phone or a
 // desktop. If MOTCUA_TEST_PICTURES names a folder, it saves NAME-390.png and NAME-1366.png there. It leaves the window
 // at 1366 by 900, and skips the test if axe-core is not installed.
-func (b *Browser) Faults(name string) (faults []string) {
+func (b *Browser) Problems(name string) (diags []string) {
 	b.t.Helper()
 	for _, width := range []int{390, 1366} {
 		b.Resize(width, 900)
 		if over := b.Eval("document.documentElement.scrollWidth - document.documentElement.clientWidth"); over != "0" {
-			faults = append(faults, fmt.Sprintf("on a screen of %d it is too wide by %s", width, over))
+			diags = append(diags, fmt.Sprintf("on a screen of %d it is too wide by %s", width, over))
 		}
 		if folder := os.Getenv("MOTCUA_TEST_PICTURES"); folder != "" {
 			file := filepath.Join(folder, fmt.Sprintf("%s-%d.png", name, width))
@@ -370,5 +370,5 @@ func (b *Browser) Faults(name string) (faults []string) {
 
 	run(b, chromedp.Evaluate[bool](string(axe)+"\n;true"))
 	found := b.Eval(`axe.run({resultTypes: ["violations"]}).then((r) => r.violations.map((v) => v.id + " " + v.nodes[0].html).join("\0"))`)
-	return append(faults, strings.FieldsFunc(found, func(r rune) bool { return r == 0 })...)
+	return append(diags, strings.FieldsFunc(found, func(r rune) bool { return r == 0 })...)
 }

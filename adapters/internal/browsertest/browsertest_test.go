@@ -31,7 +31,7 @@ func TestAFormIsSentAndPlantedFaultsAreFound(t *testing.T) {
 	b.Upload("Scan", file)
 	b.Submit("Send")
 	b.Expect("Nở 2 on browsertest.go")
-	got := strings.Join(b.Faults("planted"), "\n")
+	got := strings.Join(b.Problems("planted"), "\n")
 	if !strings.Contains(got, "390 it is too wide") || strings.Contains(got, "1366") || !strings.Contains(got, "image-alt") {
 		t.Errorf("the faults are:\n%s", got)
 	}

@@ -48,7 +48,7 @@ version: 1
 title: Giấy phép | Permit
 legal: {basis: [Luật]}
 roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: 5 working days, stops: [collect]}
 open: {title: Nộp | Submit, by: desk, issues: receipt, to: sign}
 states:
@@ -56,13 +56,13 @@ states:
     owner: boss
     duty: Ký | Sign
     within: 1 working day
-    moves: {sign: {title: Ký | Sign, to: collect}}
+    transitions: {sign: {title: Ký | Sign, to: collect}}
   collect:
     owner: desk
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 5 days
-    moves: {hand_over: {title: Trả | Hand over, issues: result, to: done}}
+    transitions: {hand_over: {title: Trả | Hand over, issues: result, to: done}}
   done: {title: Xong | Done, outcome: done}
 `)},
 	"ward.yaml": {Data: []byte(`

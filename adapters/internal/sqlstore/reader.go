@@ -339,12 +339,12 @@ func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq
 	return pages(district, store.Record{Position: after}, (*JournalRow).Record, readPage)
 }
 
-// Register implements [store.Registers].
-func (r *Reader) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
-	readPage := func(rows *[]registerRow, last store.RegisterRecord) error {
-		return r.db.Select(ctx, rows, sqlRegisterPage, DistrictID(district), last.Position, PageSize)
+// ConfigLog implements [store.Registers].
+func (r *Reader) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
+	readPage := func(rows *[]configLogRow, last store.ConfigLogRecord) error {
+		return r.db.Select(ctx, rows, sqlConfigLogPage, DistrictID(district), last.Position, PageSize)
 	}
-	return pages(district, store.RegisterRecord{Position: after}, (*registerRow).record, readPage)
+	return pages(district, store.ConfigLogRecord{Position: after}, (*configLogRow).record, readPage)
 }
 
 // pages yields the values that follow after, and ends at the first error. readPage fetches the [PageSize] rows that

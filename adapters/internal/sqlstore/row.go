@@ -176,18 +176,18 @@ func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
 
 // headRow is the head of a district.
 type headRow struct {
-	Name         string  `db:"name"`
-	LogSize      int64   `db:"log_size"`
-	RegisterSize int64   `db:"register_size"`
-	LastAt       Instant `db:"last_at"`
-	Delivered    int64   `db:"delivered"`
-	Summarised   int64   `db:"summarised"`
-	Corrected    int64   `db:"corrected"`
-	Renewed      int64   `db:"renewed"`
-	SweepAt      Instant `db:"sweep_at"`
-	Edition      int64   `db:"edition"`
-	AgainAt      Instant `db:"again_at"`
-	HasDeferred  bool    `db:"has_deferred"`
+	Name          string  `db:"name"`
+	LogSize       int64   `db:"log_size"`
+	ConfigLogSize int64   `db:"register_size"`
+	LastAt        Instant `db:"last_at"`
+	Delivered     int64   `db:"delivered"`
+	Summarised    int64   `db:"summarised"`
+	Corrected     int64   `db:"corrected"`
+	Renewed       int64   `db:"renewed"`
+	SweepAt       Instant `db:"sweep_at"`
+	Edition       int64   `db:"edition"`
+	AgainAt       Instant `db:"again_at"`
+	HasDeferred   bool    `db:"has_deferred"`
 }
 
 // district returns the head as package store describes it. An invalid last_at is a *store.CorruptError, because it is
@@ -208,7 +208,7 @@ func (r *headRow) district() (store.District, error) {
 	return store.District{
 		Name:        r.Name,
 		Log:         r.LogSize,
-		Register:    r.RegisterSize,
+		ConfigLog:   r.ConfigLogSize,
 		Last:        r.LastAt.Time,
 		Delivered:   r.Delivered,
 		Summarised:  r.Summarised,
@@ -231,8 +231,8 @@ func pastIfInvalid(at Instant) time.Time {
 	return at.Time
 }
 
-// registerRow is a row of the table register.
-type registerRow struct {
+// configLogRow is a row of the table register.
+type configLogRow struct {
 	Position int64   `db:"position"`
 	At       Instant `db:"at"`
 	Kind     string  `db:"kind"`
@@ -240,8 +240,8 @@ type registerRow struct {
 	Bytes    []byte  `db:"bytes"`
 }
 
-func (r *registerRow) record(district string) (store.RegisterRecord, error) {
-	rec := store.RegisterRecord{Position: r.Position, At: r.At.Time, Kind: r.Kind, Bytes: r.Bytes}
+func (r *configLogRow) record(district string) (store.ConfigLogRecord, error) {
+	rec := store.ConfigLogRecord{Position: r.Position, At: r.At.Time, Kind: r.Kind, Bytes: r.Bytes}
 	copy(rec.Hash[:], r.Hash)
 
 	if r.At.Invalid || len(r.Hash) != len(rec.Hash) {

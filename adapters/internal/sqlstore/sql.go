@@ -25,7 +25,7 @@ const (
 
 	SQLDirectory = `select name from motcua.district order by name`
 
-	sqlRegisterPage = `select position, at, kind, hash, bytes from motcua.register
+	sqlConfigLogPage = `select position, at, kind, hash, bytes from motcua.register
 		where district_id = $1 and position > $2 order by position limit $3`
 
 	sqlCases = `select ` + CaseColumns + ` from motcua.cases where district_id = $1 and case_id > $2
@@ -113,6 +113,6 @@ const (
 // Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
 // Those with [AmongCases] are not: a plan made for an average district may read all of a large one.
 var Lookups = []string{
-	sqlSecret, sqlRegisterPage, sqlCaseByNumber, sqlJournal,
+	sqlSecret, sqlConfigLogPage, sqlCaseByNumber, sqlJournal,
 	sqlLog, SQLCommand, sqlItem, sqlCursor,
 }

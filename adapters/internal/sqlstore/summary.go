@@ -32,30 +32,30 @@ func (t *Instant) orZero() time.Time {
 
 // summaryRow is a row of the table summary.
 type summaryRow struct {
-	CaseID    ID      `db:"case_id"`
-	Seq       int64   `db:"seq"`
-	Edition   int64   `db:"edition"`
-	AgainAt   Instant `db:"again_at"`
-	Procedure string  `db:"procedure"`
-	State     string  `db:"state"`
-	Outcome   string  `db:"outcome"`
-	Unit      string  `db:"unit"`
-	Officer   string  `db:"officer"`
-	Month     string  `db:"month"`
-	OpenedAt  Instant `db:"opened_at"`
-	ChangedAt Instant `db:"changed_at"`
-	DueAt     Instant `db:"due_at"`
-	LateAt    Instant `db:"late_at"`
-	SettledAt Instant `db:"settled_at"`
-	Late      bool    `db:"late"`
-	Found     string  `db:"found"`
-	Asked     string  `db:"asked"`
+	CaseID     ID      `db:"case_id"`
+	Seq        int64   `db:"seq"`
+	Edition    int64   `db:"edition"`
+	AgainAt    Instant `db:"again_at"`
+	Procedure  string  `db:"procedure"`
+	State      string  `db:"state"`
+	Outcome    string  `db:"outcome"`
+	Unit       string  `db:"unit"`
+	Officer    string  `db:"officer"`
+	Month      string  `db:"month"`
+	OpenedAt   Instant `db:"opened_at"`
+	ChangedAt  Instant `db:"changed_at"`
+	DueAt      Instant `db:"due_at"`
+	LateAt     Instant `db:"late_at"`
+	ResolvedAt Instant `db:"settled_at"`
+	Late       bool    `db:"late"`
+	Found      string  `db:"found"`
+	Asked      string  `db:"asked"`
 
-	ReceivedAt Instant `db:"received_at"`
-	Figures    string  `db:"figures"`
-	CountsIn   string  `db:"counts_in"`
-	CountedAt  Instant `db:"counted_at"`
-	Outline    string  `db:"outline"`
+	ReceivedAt  Instant `db:"received_at"`
+	Figures     string  `db:"figures"`
+	CountsIn    string  `db:"counts_in"`
+	CountedAt   Instant `db:"counted_at"`
+	WorklistRow string  `db:"outline"`
 }
 
 // Summaries implements [store.Summaries].
@@ -147,7 +147,7 @@ func (r *summaryRow) summary(district string) (store.Summary, error) {
 	// still sorts and filters by it. So would a due date beyond the value never, which hides the case from lists.
 	// An invalid time in another column becomes the zero time without an error.
 	hasInvalidDue := r.DueAt.Invalid || r.DueAt.After(never)
-	if hasInvalidDue || r.LateAt.Invalid || r.SettledAt.Invalid || r.CountedAt.Invalid {
+	if hasInvalidDue || r.LateAt.Invalid || r.ResolvedAt.Invalid || r.CountedAt.Invalid {
 		why := InvalidColumn("summary")
 		return store.Summary{}, &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
 	}
@@ -168,11 +168,11 @@ func (r *summaryRow) summary(district string) (store.Summary, error) {
 		Received:         r.ReceivedAt.Time,
 		Due:              r.DueAt.orZero(),
 		Late:             r.LateAt.Time,
-		Settled:          r.SettledAt.Time,
-		SettledLate:      r.Late,
+		Resolved:         r.ResolvedAt.Time,
+		ResolvedLate:     r.Late,
 		Found:            r.Found,
 		AwaitsAnswerFrom: r.Asked,
-		Outline:          r.Outline,
+		WorklistRow:      r.WorklistRow,
 		Figures:          store.Figures(r.Figures),
 		CountsIn:         r.CountsIn,
 		CountedAt:        r.CountedAt.Time,
@@ -183,9 +183,9 @@ func (r *summaryRow) summary(district string) (store.Summary, error) {
 // of which there are far more.
 func OnlyOpen(query *store.SummaryQuery) bool {
 	// The summary of an ended case has neither a holder nor a due date.
-	asksForHolder := query.Unit != "" || query.Officer != ""
+	asksForAssignee := query.Unit != "" || query.Officer != ""
 	asksForDueDate := !query.Late.IsZero() || query.Due != (store.TimeRange{})
-	return query.Status == store.Open || asksForHolder || asksForDueDate
+	return query.Status == store.Open || asksForAssignee || asksForDueDate
 }
 
 // summariesStatement returns the statement for a query. Statements are written for the ascending order

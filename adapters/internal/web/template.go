@@ -34,9 +34,9 @@ func NewTemplates(files fs.FS, funcs template.FuncMap) Templates {
 
 func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.Template {
 	words := template.FuncMap{
-		"say":   func(msg i18n.Msg, args ...any) string { return msg.In(l, args...) },
-		"sayVI": func(msg i18n.Msg, args ...any) string { return msg.In(i18n.VI, args...) },
-		"lang":  func() i18n.Lang { return l },
+		"tr":   func(msg i18n.Msg, args ...any) string { return msg.In(l, args...) },
+		"trVI": func(msg i18n.Msg, args ...any) string { return msg.In(i18n.VI, args...) },
+		"lang": func() i18n.Lang { return l },
 	}
 	all := template.New("").Funcs(words).Funcs(funcs)
 
@@ -91,7 +91,7 @@ func translate(list *parse.ListNode, l i18n.Lang) {
 // constantText returns the text of a pipeline that is just say with one string.
 func constantText(pipe *parse.PipeNode) (_ i18n.Msg, ok bool) {
 	args := pipe.Cmds[0].Args
-	if len(pipe.Decl) > 0 || len(pipe.Cmds) > 1 || len(args) != 2 || args[0].String() != "say" {
+	if len(pipe.Decl) > 0 || len(pipe.Cmds) > 1 || len(args) != 2 || args[0].String() != "tr" {
 		return "", false
 	}
 	msg, ok := args[1].(*parse.StringNode)

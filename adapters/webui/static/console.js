@@ -276,7 +276,7 @@ draft?.addEventListener("input", (e) => {
     if (page && file) file.rows = page.querySelector(".sheet textarea").rows;
   }, 400);
 });
-document.querySelector("#faults")?.addEventListener("click", (e) => {
+document.querySelector("#diagnostics")?.addEventListener("click", (e) => {
   const [line, column] = e.target.dataset.at?.split(" ") ?? [];
   if (!line) return;
   e.preventDefault(); // the default jump would move the focus

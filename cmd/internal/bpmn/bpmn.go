@@ -43,7 +43,7 @@ type column struct {
 type drawing struct {
 	m          *procedure.Machine
 	lang       i18n.Lang
-	everywhere []procedure.MoveDef
+	everywhere []procedure.TransitionDef
 	columns    []*column
 	lanes      []*lane
 	nodes      []*node
@@ -126,35 +126,35 @@ func (c *column) allExits() []exit {
 	return all
 }
 
-func (g *drawing) say(msg i18n.Msg, args ...any) string {
+func (g *drawing) tr(msg i18n.Msg, args ...any) string {
 	return i18n.T(msg, args...).In(g.lang)
 }
 
 // columnOf sorts the moves of a state into exits, timers and notes.
 func (g *drawing) columnOf(s *procedure.State) *column {
-	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.say("Limit: %s", s.Within.Text())}}
+	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.tr("Limit: %s", s.Within.Text())}}
 	for _, child := range s.Opens {
-		note := g.say("Opens a child case: %s", child.Procedure)
+		note := g.tr("Opens a child case: %s", child.Procedure)
 		if child.IsOpinion() { // its procedure has only a generated name, which would tell the reader nothing
-			note = g.say("Asks for the opinion of «%s» within %s", g.m.OfficeTitle(child.At), child.Within.Text())
+			note = g.tr("Asks for the opinion of «%s» within %s", g.m.OfficeTitle(child.At), child.Within.Text())
 		}
 		if child.IsSteps() { // the child is only the request by which another office does this step
-			note = g.say("At the office «%s»", s.Agency)
+			note = g.tr("At the office «%s»", s.Agency)
 		}
 		c.notes = append(c.notes, note)
 	}
-	for _, move := range s.Moves {
-		exits := g.exitsOf(move)
-		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.MoveDef) bool { return d.Event == move.Event })
+	for _, transition := range s.Transitions {
+		exits := g.exitsOf(transition)
+		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.TransitionDef) bool { return d.Event == transition.Event })
 		switch {
 		// A move that leads to no state has no arrow. Neither has one that only ends the case and whose event is
 		// declared under "everywhere", because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
-			c.notes = append(c.notes, g.say("Also possible: %s", move.Title))
+			c.notes = append(c.notes, g.tr("Also possible: %s", transition.Title))
 		// A move that the passing of time makes is a boundary timer in BPMN. Other automatic moves, such as one that
 		// follows the end of a child case, are plain arrows.
-		case move.Automatic() && slices.Contains(timeTriggers, move.After.Kind):
-			c.timers = append(c.timers, timer{move.After.Text().In(g.lang), exits})
+		case transition.Automatic() && slices.Contains(timeTriggers, transition.After.Kind):
+			c.timers = append(c.timers, timer{transition.After.Text().In(g.lang), exits})
 		default:
 			c.exits = append(c.exits, exits...)
 		}
@@ -164,13 +164,13 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 
 var timeTriggers = []procedure.TriggerKind{procedure.TriggerLimit, procedure.TriggerExpiry, procedure.TriggerExpiryOf}
 
-func (g *drawing) exitsOf(move *procedure.Move) (exits []exit) {
-	for _, b := range move.Branches {
+func (g *drawing) exitsOf(transition *procedure.Transition) (exits []exit) {
+	for _, b := range transition.Branches {
 		if b.To == "" {
 			continue
 		}
-		label := move.Title.In(g.lang)
-		for _, guard := range []*procedure.Guard{move.When, b.When} {
+		label := transition.Title.In(g.lang)
+		for _, guard := range []*procedure.Guard{transition.When, b.When} {
 			if guard != nil {
 				label += " [" + guard.Text().In(g.lang) + "]"
 			}

@@ -14,9 +14,9 @@ import (
 func TestCatalogue(t *testing.T) {
 	for i, name := range procedures.Names() {
 		b, _ := procedures.Load(name)
-		m, d, faults := source.Procedure(name, b, procedures.Load)
+		m, d, diags := source.Procedure(name, b, procedures.Load)
 		if m == nil {
-			t.Fatalf("%s does not compile: %v", name, faults)
+			t.Fatalf("%s does not compile: %v", name, diags)
 		}
 		text := Draw(m, d, []i18n.Lang{i18n.VI, i18n.EN}[i%2])
 		open := 0

@@ -44,7 +44,7 @@ func returnUnread(p *process) {
 // bounce has two units send a case back and forth the given number of times, or once more.
 func (p *process) bounce(times int, d delay) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
-	returner := p.latest.Holder.Unit
+	returner := p.latest.Assignee.Unit
 	state := p.latest.State
 	since := p.activeSince
 	for n := range times + p.city.between(0, 1) {
@@ -83,7 +83,7 @@ func demandRework(p *process) {
 		if !p.isWorkDue() || !p.canMake(returnsCase) {
 			return false
 		}
-		isAnotherUnit := p.latest.Holder.Unit != lastReturner
+		isAnotherUnit := p.latest.Assignee.Unit != lastReturner
 		// reworkedState is empty in the first round, whose return decides to which step the later ones must lead.
 		return isAnotherUnit && (reworkedState == "" || p.returnTarget() == reworkedState)
 	}
@@ -91,7 +91,7 @@ func demandRework(p *process) {
 	var since time.Time
 	for round := range 3 {
 		p.advanceUntil(afterReading, p.addOptional, anotherUnitCanReturn)
-		lastReturner = p.latest.Holder.Unit
+		lastReturner = p.latest.Assignee.Unit
 		reworkedState = p.returnTarget()
 		if round == 0 { // the label begins with the first returner's visit, not with the steps that led there
 			since = p.activeSince
@@ -105,7 +105,7 @@ func demandRework(p *process) {
 
 // returnTarget returns the state to which the case can be returned.
 func (p *process) returnTarget() string {
-	return p.target(p.matchingMoves(returnsCase)[0], p.latest.State)
+	return p.target(p.matchingTransitions(returnsCase)[0], p.latest.State)
 }
 
 // returnUntilRefused returns a case until the loop policy refuses. The policy does not count returns within one unit,
@@ -114,7 +114,7 @@ func returnUntilRefused(p *process) {
 	visits := map[string][]time.Time{} // by unit, the start of each visit that ended in a return
 	for {
 		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
-		returner := p.latest.Holder.Unit
+		returner := p.latest.Assignee.Unit
 		since := p.activeSince
 		returnsBefore := p.returns
 
@@ -162,8 +162,8 @@ func disputeDraft(p *process) {
 	}
 
 	p.claim(dispute.drafter)
-	dispute.requireHolder(&dispute.drafter)
-	p.labelSince("ping-pong", since, p.latest.Holder.Unit)
+	dispute.requireAssignee(&dispute.drafter)
+	p.labelSince("ping-pong", since, p.latest.Assignee.Unit)
 }
 
 // draftDispute is the state of disputeDraft. Its two officers are those who hold the case in the first round.
@@ -175,32 +175,32 @@ type draftDispute struct {
 
 // reachChecker has an officer claim the case if nobody has, and reports whether the holder may now return the draft.
 func (d *draftDispute) reachChecker() bool {
-	if d.isWorkDue() && d.latest.Holder.Officer == "" {
-		d.assignee = d.chooseOfficer()
-		d.claim(d.assignee)
+	if d.isWorkDue() && d.latest.Assignee.Officer == "" {
+		d.assignedOfficer = d.chooseOfficer()
+		d.claim(d.assignedOfficer)
 	}
 
 	if d.isWorkDue() && d.returnsWithinUnit(d.current()) {
-		d.requireHolder(&d.checker)
+		d.requireAssignee(&d.checker)
 		return true
 	}
-	d.requireHolder(&d.drafter)
+	d.requireAssignee(&d.drafter)
 	return false
 }
 
-// requireHolder records the holder as one of the two officers in the first round. In later rounds it aborts the script
+// requireAssignee records the holder as one of the two officers in the first round. In later rounds it aborts the script
 // if somebody else holds the case, because a staff change may replace an officer.
-func (d *draftDispute) requireHolder(officer *string) {
-	d.require(d.round == 0 || d.latest.Holder.Officer == *officer)
-	*officer = d.latest.Holder.Officer
+func (d *draftDispute) requireAssignee(officer *string) {
+	d.require(d.round == 0 || d.latest.Assignee.Officer == *officer)
+	*officer = d.latest.Assignee.Officer
 }
 
 // changeHands has two officers of a unit claim and release a case in turn.
 func changeHands(p *process) {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && p.latest.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1
+		return p.isWorkDue() && p.latest.Assignee.Officer == "" && len(p.actorsIn(procedure.ByAssignee)) > 1
 	})
-	officers := p.actorsIn(procedure.ByHolder)
+	officers := p.actorsIn(procedure.ByAssignee)
 	for i := range 3 {
 		p.claim(officers[i%2])
 		p.spend(2, 8)
@@ -239,7 +239,7 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 
 	for _, unit := range to {
 		p.mustWait(d)
-		units = append(units, p.latest.Holder.Unit)
+		units = append(units, p.latest.Assignee.Unit)
 		p.forward(unit)
 	}
 	if len(units) == 1 {
@@ -267,7 +267,7 @@ func (p *process) findPeers(n int) (units []string) {
 		}
 		units = nil
 		for _, u := range p.forwardTargets() {
-			if u.Level == p.unit(p.latest.Holder.Unit).Level {
+			if u.Level == p.unit(p.latest.Assignee.Unit).Level {
 				units = append(units, u.ID)
 			}
 		}
@@ -280,7 +280,7 @@ func (p *process) findPeers(n int) (units []string) {
 // goRound forwards a case through two units and back to the first.
 func goRound(p *process) {
 	to := p.findPeers(2)
-	p.forwardThrough("ping-pong", afterReading, to[0], to[1], p.latest.Holder.Unit)
+	p.forwardThrough("ping-pong", afterReading, to[0], to[1], p.latest.Assignee.Unit)
 }
 
 // pushOn forwards a case through units that do not want it.
@@ -316,7 +316,7 @@ func transfer(p *process) {
 // bounceBetweenDivisions sends a case back and forth between two divisions, through the units of each in turn.
 func bounceBetweenDivisions(p *process) {
 	p.findPeers(3) // runs the case to a step with enough units, which are sorted by division below
-	here := p.unit(p.latest.Holder.Unit)
+	here := p.unit(p.latest.Assignee.Unit)
 	var ours, theirs []string
 	for _, u := range p.forwardTargets() {
 		switch {
@@ -343,7 +343,7 @@ func bounceBetweenDivisions(p *process) {
 
 	for i := range forwardsInLoop + 1 {
 		p.mustWait(afterReading)
-		senders = append(senders, p.latest.Holder.Unit)
+		senders = append(senders, p.latest.Assignee.Unit)
 		if i%2 == 0 {
 			p.forward(theirs[i/2%len(theirs)])
 		} else {
@@ -352,7 +352,7 @@ func bounceBetweenDivisions(p *process) {
 	}
 
 	// Only the last forward can repeat an earlier one. Otherwise they make a loop that names nobody.
-	if senders[forwardsInLoop] == senders[0] && p.latest.Holder.Unit == senders[1] {
+	if senders[forwardsInLoop] == senders[0] && p.latest.Assignee.Unit == senders[1] {
 		p.labelSince("ping-pong", since, senders[0])
 	} else {
 		p.labelSince("ping-pong", since)
@@ -363,7 +363,7 @@ func bounceBetweenDivisions(p *process) {
 func (p *process) higherUnits() (units []string) {
 	levels := []string{"commune", "district", "province", "ministry"}
 	for _, u := range p.forwardTargets() {
-		if slices.Index(levels, u.Level) > slices.Index(levels, p.unit(p.latest.Holder.Unit).Level) {
+		if slices.Index(levels, u.Level) > slices.Index(levels, p.unit(p.latest.Assignee.Unit).Level) {
 			units = append(units, u.ID)
 		}
 	}
@@ -375,12 +375,12 @@ func pushUp(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && !p.handedOverAt.IsZero() && len(p.higherUnits()) > 0 })
 	p.claimIfUnclaimed()
 	mostOfStep := max(3*workingDay, p.minutesUntil(p.latest.Due)*3/4)
-	holder, since := p.latest.Holder, p.activeSince
+	assignee, since := p.latest.Assignee, p.activeSince
 	p.forwardThrough("passed-on", delay{mostOfStep, mostOfStep + margin}, p.higherUnits()[0])
 
 	// Nobody sits on a case while on leave.
-	if runningTime(p.cal, since, p.city.now, p.absencesOf(holder.Officer)) < p.cal.Between(since, p.city.now) {
-		p.label(Label{Indicator: "passed-on", From: since, Units: []string{holder.Unit}, Ambiguous: "the holder took leave"})
+	if runningTime(p.cal, since, p.city.now, p.absencesOf(assignee.Officer)) < p.cal.Between(since, p.city.now) {
+		p.label(Label{Indicator: "passed-on", From: since, Units: []string{assignee.Unit}, Ambiguous: "the holder took leave"})
 	}
 
 	// The higher unit does the step. A detour could bring the case back with something new, which excuses the pass.

@@ -90,18 +90,18 @@ type City struct {
 	// Engine is the engine that the city drives. Its ids and salts derive from the seed.
 	Engine *engine.Engine
 
-	framework *finding.Framework // the standard indicators
-	rng       *rand.Rand         // the stream of the running event
-	districts []*district        // in the order of the files
-	models    map[string]*model
-	queue     eventQueue
-	processes []*process
-	deck      []*scenario          // see draw
-	drawable  map[*scenario][]site // see sitesToDraw
-	labels    []Label
-	lastSweep time.Time
-	now       time.Time
-	stats     Stats
+	indicatorSet *finding.IndicatorSet // the standard indicators
+	rng          *rand.Rand            // the stream of the running event
+	districts    []*district           // in the order of the files
+	models       map[string]*model
+	queue        eventQueue
+	processes    []*process
+	deck         []*scenario          // see draw
+	drawable     map[*scenario][]site // see sitesToDraw
+	labels       []Label
+	lastSweep    time.Time
+	now          time.Time
+	stats        Stats
 	// applicants counts the applicants so far.
 	applicants int
 
@@ -116,18 +116,18 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	if config.Procedures == nil {
 		config.Procedures = World
 	}
-	framework, err := report.Framework("")
+	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
 		return nil, err
 	}
 
 	town := &City{
-		Config:    config,
-		framework: framework,
-		rng:       newRand(config.Seed, 0),
-		models:    map[string]*model{},
-		drawable:  map[*scenario][]site{},
-		stats:     Stats{Refused: map[casefile.Code]int{}},
+		Config:       config,
+		indicatorSet: indicatorSet,
+		rng:          newRand(config.Seed, 0),
+		models:       map[string]*model{},
+		drawable:     map[*scenario][]site{},
+		stats:        Stats{Refused: map[casefile.Code]int{}},
 	}
 	if err := town.openEngine(ctx); err != nil {
 		return nil, err
@@ -196,7 +196,7 @@ func (c *City) publishProcedures(ctx context.Context, files []File) ([]*organisa
 	parsed := make([]*organisation.File, len(files))
 	for i, file := range files {
 		d := source.District(file.Name, file.Text)
-		if err := d.Faults().Err(); err != nil {
+		if err := d.Diagnostics().Err(); err != nil {
 			return nil, err
 		}
 		d.File.Procedures = append(d.File.Procedures, file.played...)
@@ -393,7 +393,7 @@ func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 
 // parameter returns a parameter of an indicator, or "" if there is none.
 func (c *City) parameter(indicator, name string) string {
-	if x := c.framework.Indicator(indicator); x != nil {
+	if x := c.indicatorSet.Indicator(indicator); x != nil {
 		for _, p := range x.Parameters {
 			if p.Name == name {
 				return p.Value

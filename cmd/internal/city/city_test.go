@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -79,10 +80,10 @@ func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
 // Cities pass an audit and produce every kind of entry. One seed may lack a kind, so several are tried.
 func TestCitiesAreSoundAndComplete(t *testing.T) {
 	testenv.NeedFull(t)
-	missing := map[casefile.Kind]bool{
-		casefile.Claimed: true, casefile.Assigned: true, casefile.Forwarded: true, casefile.Moved: true, casefile.Stayed: true,
-		casefile.Expired: true, casefile.Warned: true, casefile.ChildEnded: true, casefile.RefusedByPolicy: true,
-		casefile.Suspended: true, casefile.Resumed: true,
+	missing := map[journal.Kind]bool{
+		journal.Claimed: true, journal.Assigned: true, journal.Forwarded: true, journal.Moved: true, journal.Stayed: true,
+		journal.Expired: true, journal.Warned: true, journal.ChildEnded: true, journal.RefusedByPolicy: true,
+		journal.Suspended: true, journal.Resumed: true,
 	}
 	for seed := uint64(1); seed <= 12 && len(missing) > 0; seed++ {
 		st, journals, stats := simulate(t, seed, 6, samples(t), procedures.Load)
@@ -124,7 +125,7 @@ data:
   fee: {type: money, title: Phí | Fee}
   seen: {type: instant, title: Thấy lúc | Seen}
   breed: {type: enum, values: [big, small], title: Giống | Breed}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: 10 working days, stops: [asked]}
 open: {title: Báo | Report, by: [applicant, desk], needs: [photo, dogs, fee, seen, breed], to: search}
 states:
@@ -132,7 +133,7 @@ states:
     owner: vet
     duty: Tìm | Search
     within: 2 working days
-    moves:
+    transitions:
       found: {title: Thấy | Found, when: data.dogs < 9, to: done}
       give_up: {title: Không thấy | Give up, needs: [reason], issues: notice, to: gone}
       ask: {title: Hỏi lại | Ask, needs: [lacks, reason], at_most: 1, issues: supplement_request, to: asked}
@@ -141,7 +142,7 @@ states:
     duty: Chờ | Wait
     waits_for: applicant
     within: 5 days
-    moves:
+    transitions:
       tell: {title: Kể | Tell, by: [applicant, desk], needs: ["photo?"], to: search}
       gone: {title: Thôi | Gone, after: expiry, to: gone}
   done: {title: Thấy | Found, outcome: done}

@@ -10,6 +10,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -34,11 +36,11 @@ func (p *process) do(cmd engine.Command) bool {
 	return refusal == nil
 }
 
-// move makes a move and reports whether it was accepted. The inputs are random; edits may change them.
-func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
+// transition makes a move and reports whether it was accepted. The inputs are random; edits may change them.
+func (p *process) transition(option *decider.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
 	cmd := engine.Command{Event: option.Event, Actor: actor, For: onBehalfOf, At: p.city.now}
-	to := p.target(option.Move, p.latest.State)
-	p.city.fillCommand(&cmd, p.site, option.Move, to)
+	to := p.target(option.Transition, p.latest.State)
+	p.city.fillCommand(&cmd, p.site, option.Transition, to)
 	if to != "" && p.pastRoles[p.State(to).Owner] {
 		delete(cmd.Input, engine.KeyUnit) // the unit that held it before gets it again
 	}
@@ -48,7 +50,7 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 
 	before := p.latest
 	send := func() (engine.Result, error) { return p.client.Do(p.city.ctx, p.id, cmd) }
-	result, refusal, err := p.city.sendWithRepairs(&cmd, p.site, option.Move, send)
+	result, refusal, err := p.city.sendWithRepairs(&cmd, p.site, option.Transition, send)
 	p.must(err)
 	if refusal != nil {
 		return false
@@ -56,11 +58,11 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 
 	entry, err := p.city.entryOf(result)
 	p.must(err)
-	p.noteMove(option, &cmd, entry)
+	p.noteTransition(option, &cmd, entry)
 	if len(entry.ChildRequests) > 0 || entry.Outcome != "" {
 		p.must(p.city.sweep()) // delivers the requests for child cases, or the outcome, at once
 	}
-	if entry.Kind == casefile.Stayed { // the holder keeps the case but has worked on it, so it is not shelved
+	if entry.Kind == journal.Stayed { // the holder keeps the case but has worked on it, so it is not shelved
 		p.hasWorked = true
 	}
 
@@ -69,16 +71,16 @@ func (p *process) move(option *casefile.Option, actor, onBehalfOf string, edits 
 	return true
 }
 
-// noteMove records what later choices and labels need to know about an accepted move. p.latest must still be the case
+// noteTransition records what later choices and labels need to know about an accepted move. p.latest must still be the case
 // before the move.
-func (p *process) noteMove(option *casefile.Option, cmd *engine.Command, entry *casefile.Entry) {
+func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, entry *journal.Entry) {
 	p.failures = 0
 	p.touchedAt = p.city.now
-	p.movesMade[option.Event] = true
+	p.transitionsMade[option.Event] = true
 	p.lastMaker[option.Event] = cmp.Or(cmd.For, cmd.Actor)
 	p.noteActor(cmd)
 
-	branch := &option.Move.Branches[max(entry.Branch, 1)-1] // Branch counts from 1, and is 0 if the move has only one
+	branch := &option.Transition.Branches[max(entry.Branch, 1)-1] // Branch counts from 1, and is 0 if the move has only one
 	// Routine work does not return a case a second time, because that could be reported as a loop.
 	if branch.SendsBack {
 		p.returns++
@@ -91,14 +93,14 @@ func (p *process) noteMove(option *casefile.Option, cmd *engine.Command, entry *
 		p.apologised = true
 	}
 	if entry.To != "" { // the visit ends; if the case comes back, chooseOfficer prefers the same officer
-		p.lastAssignee[p.visitKey()] = p.assignee
+		p.lastAssignee[p.visitKey()] = p.assignedOfficer
 	}
 }
 
 // noteActor records the unit for which a command is given: the holding unit, unless the officer serves only elsewhere.
 func (p *process) noteActor(cmd *engine.Command) {
 	lists := func(u organisation.Unit) bool { return u.ListsOfficer(cmp.Or(cmd.For, cmd.Actor)) }
-	p.actorUnit = p.latest.Holder.Unit
+	p.actorUnit = p.latest.Assignee.Unit
 	if u := p.unit(p.actorUnit); u != nil && lists(*u) {
 		return
 	}
@@ -109,14 +111,14 @@ func (p *process) noteActor(cmd *engine.Command) {
 
 // fillCommand gives a command random inputs for a move that leads to the state to, or "" for none. Where a role has
 // several units, it sometimes names the next holder, and names the unit of each child case that goes to such a role.
-func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to string) {
+func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transition, to string) {
 	cmd.Input = map[string]any{}
 
 	filler := procedure.ByOffice
 	if cmd.Actor == engine.ActorApplicant {
 		filler = procedure.ByApplicant
 	}
-	for _, need := range mv.Needs {
+	for _, need := range trans.Needs {
 		// The engine would refuse a field that is not the actor's to fill, such as the fee for an applicant.
 		if field := at.Field(need.Name); field != nil && !field.MayFill(filler) {
 			continue
@@ -167,7 +169,7 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 // sendWithRepairs sends a command, and sends it again for as long as the refusal says how to repair it, up to
 // maxAttempts times. send must send *cmd as it is at the time of the call.
 func (c *City) sendWithRepairs(
-	cmd *engine.Command, at site, mv *procedure.Move, send sender,
+	cmd *engine.Command, at site, trans *procedure.Transition, send sender,
 ) (engine.Result, *casefile.Refusal, error) {
 	for repairs := 0; ; repairs++ {
 		result, refusal, err := c.send(send)
@@ -177,14 +179,14 @@ func (c *City) sendWithRepairs(
 		if refusal == nil {
 			return result, nil, nil
 		}
-		if repairs == maxAttempts || !c.repair(cmd, at, mv, refusal) {
+		if repairs == maxAttempts || !c.repair(cmd, at, trans, refusal) {
 			return engine.Result{}, refusal, nil
 		}
 	}
 }
 
 // repair changes a command as its refusal suggests, and reports whether to send it again.
-func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal *casefile.Refusal) bool {
+func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition, refusal *casefile.Refusal) bool {
 	switch refusal.Code {
 	case casefile.CodeNeeds:
 		// The names are the inputs at fault, such as those that only one branch of the move needs. Only an input that
@@ -221,8 +223,8 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 	case casefile.CodeGuard:
 		// Other values may pass the guard, if the move takes any. One time in five, the actor gives up instead.
 		isField := func(need procedure.Need) bool { return at.Field(need.Name) != nil }
-		if slices.ContainsFunc(mv.Needs, isField) && c.chance(80) {
-			c.redrawChoices(cmd, at, mv)
+		if slices.ContainsFunc(trans.Needs, isField) && c.chance(80) {
+			c.redrawChoices(cmd, at, trans)
 			return true
 		}
 	}
@@ -230,8 +232,8 @@ func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, refusal 
 }
 
 // redrawChoices gives another value to each field of a command that is a boolean or a choice among several values.
-func (c *City) redrawChoices(cmd *engine.Command, at site, mv *procedure.Move) {
-	for _, need := range mv.Needs {
+func (c *City) redrawChoices(cmd *engine.Command, at site, trans *procedure.Transition) {
+	for _, need := range trans.Needs {
 		field := at.Field(need.Name)
 		before := cmd.Input[need.Name]
 		if field == nil || before == nil {
@@ -247,7 +249,7 @@ func (c *City) redrawChoices(cmd *engine.Command, at site, mv *procedure.Move) {
 
 // omitOptional removes the optional inputs from a command.
 func (p *process) omitOptional(cmd *engine.Command) {
-	for _, n := range p.current().Move(cmd.Event).Needs {
+	for _, n := range p.current().Transition(cmd.Event).Needs {
 		if n.Optional {
 			delete(cmd.Input, n.Name)
 		}
@@ -256,7 +258,7 @@ func (p *process) omitOptional(cmd *engine.Command) {
 
 // addOptional adds every input that the move accepts and the command lacks.
 func (p *process) addOptional(cmd *engine.Command) {
-	for _, n := range p.current().Move(cmd.Event).Needs {
+	for _, n := range p.current().Transition(cmd.Event).Needs {
 		if _, given := cmd.Input[n.Name]; !given {
 			p.city.addInput(cmd, p.site, n.Name)
 		}

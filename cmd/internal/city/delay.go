@@ -82,7 +82,7 @@ func (l *Label) absorb(part *Label) {
 		l.Alternative = "overdue"
 	}
 
-	l.From = calendar.Sooner(l.From, part.From)
+	l.From = calendar.Earliest(l.From, part.From)
 	l.To = calendar.Later(l.To, part.To)
 	l.Correction = cmp.Or(part.Correction, l.Correction)
 	if part.Ambiguous == "" {

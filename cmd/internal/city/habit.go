@@ -26,9 +26,9 @@ var habits = []habit{
 
 // HabitDistricts returns a district for each habit that the framework looks for. If only is not empty, it selects one
 // indicator.
-func HabitDistricts(framework *finding.Framework, only string) (files []File) {
+func HabitDistricts(indicatorSet *finding.IndicatorSet, only string) (files []File) {
 	for i, h := range habits {
-		if framework.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
+		if indicatorSet.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
 			files = append(files, worldCopy("phuong-thu", i+1, h.indicator, h.schedule))
 		}
 	}

@@ -57,17 +57,17 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 	same("the time lost is not that of the cases", chargesOfCases(t, operator, overview.Period), lost)
 
 	units := map[party]report.Steps{}
-	excess := map[party]int64{}
+	overrun := map[party]int64{}
 	for _, u := range overview.Units {
 		unit := party{Kind: "unit", District: u.District, Unit: u.Unit}
 		if u.Steps != (report.Steps{}) { // a unit may only hold cases now
 			units[unit] = u.Steps
 		}
-		if u.ExcessSeconds > 0 {
-			excess[unit] = u.ExcessSeconds
+		if u.OverrunSeconds > 0 {
+			overrun[unit] = u.OverrunSeconds
 		}
 	}
-	same("the units do not have their lost time", lostByUnits, excess)
+	same("the units do not have their lost time", lostByUnits, overrun)
 
 	reported := map[party]report.Steps{}
 	for _, u := range d.Units {
@@ -85,10 +85,10 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 
 	var unitSeconds []int64
 	for _, u := range overview.Units {
-		unitSeconds = append(unitSeconds, u.ExcessSeconds)
+		unitSeconds = append(unitSeconds, u.OverrunSeconds)
 	}
 	for _, body := range overview.Bodies {
-		unitSeconds = append(unitSeconds, body.ExcessSeconds)
+		unitSeconds = append(unitSeconds, body.OverrunSeconds)
 	}
 	if overview.OtherWaits.Pending > 0 {
 		unitSeconds = append(unitSeconds, 0)
@@ -98,14 +98,14 @@ func checkHours(t *testing.T, operator *engine.Client, overview *report.City, d 
 
 // chargesOfCases adds up the charges on the pages of the cases behind the figures of a period.
 func chargesOfCases(t *testing.T, operator *engine.Client, period view.Period) map[party]int64 {
-	found, err := operator.Cases(t.Context(), view.Query{Report: view.ReportFilter{ExcessIn: period}})
+	found, err := operator.Cases(t.Context(), view.Query{Report: view.ReportFilter{OverrunIn: period}})
 	must(t, err)
 
 	charges := map[party]int64{}
 	for _, listed := range found.Cases {
 		detail, err := operator.Case(t.Context(), listed.ID)
 		must(t, err)
-		for _, row := range detail.Account.Steps {
+		for _, row := range detail.Breakdown.Steps {
 			for _, charge := range row.Charges {
 				if charge.Party.Request == nil { // a request counts in its own account
 					charges[partyOf(charge.Party)] += charge.Seconds

@@ -69,8 +69,8 @@ func (p *process) attach(document string) func(*engine.Command) {
 
 // requestableDocuments returns the documents that the applicant may supply on request, in random order. It needs two.
 func (p *process) requestableDocuments() (documents []string) {
-	for _, mv := range p.matchingMoves(requestsSupplement) {
-		for _, answer := range p.State(p.target(mv, p.latest.State)).Moves {
+	for _, trans := range p.matchingTransitions(requestsSupplement) {
+		for _, answer := range p.State(p.target(trans, p.latest.State)).Transitions {
 			for _, n := range answer.Needs {
 				if p.Document(n.Name) != nil && !slices.Contains(documents, n.Name) {
 					documents = append(documents, n.Name)
@@ -102,7 +102,7 @@ func (p *process) askAgain(document string) {
 func askBitByBit(p *process) {
 	p.runUntilCanAsk()
 	documents := p.requestableDocuments()
-	unit := p.latest.Holder.Unit
+	unit := p.latest.Assignee.Unit
 	since := p.activeSince
 	p.askFor(documents[0])
 	p.askAgain(documents[1])
@@ -126,7 +126,7 @@ func apologiseOnce(p *process) {
 // apologiseLate announces a delay on the last day.
 func apologiseLate(p *process) {
 	p.runUntilCanApologise()
-	unit, since := p.latest.Holder.Unit, p.activeSince
+	unit, since := p.latest.Assignee.Unit, p.activeSince
 	p.idleUntilDeadline()
 	p.mustMake(apologises)
 	p.labelSince("missing-apology", since, unit)
@@ -183,7 +183,7 @@ func answerInTime(p *process) {
 // answerLate answers after the limit.
 func answerLate(p *process) {
 	p.require(p.isWorkDue() && p.takeOn())
-	unit, since := p.latest.Holder.Unit, p.activeSince
+	unit, since := p.latest.Assignee.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 16)
 	p.mustMake(advances, p.addOptional)
 	p.labelSince("overdue", since, unit)
@@ -192,7 +192,7 @@ func answerLate(p *process) {
 // staySilent never answers, so that the child case ends by a timer.
 func staySilent(p *process) {
 	p.require(p.isWorkDue())
-	unit, since := p.latest.Holder.Unit, p.activeSince
+	unit, since := p.latest.Assignee.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 2)
 	p.require(p.latest.Outcome != "" && p.latest.Outcome != procedure.Cancelled)
 	p.labelSince("overdue", since, unit)

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 )
@@ -30,7 +30,7 @@ type Label struct {
 	Correction string `json:"correction,omitempty"`
 	// Ambiguous is the reason why the behaviour may or may not be misconduct. Such a label counts neither for a
 	// detector nor against it.
-	Ambiguous string `json:"doubt,omitempty"`
+	Ambiguous string `json:"ambiguous,omitempty"`
 
 	run time.Time // when the timer that was running had started
 }
@@ -65,7 +65,7 @@ func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous st
 // label completes and records a label. Continued misconduct updates its earlier label.
 func (p *process) label(label Label) {
 	c := p.city
-	if c.framework.Indicator(label.Indicator) == nil {
+	if c.indicatorSet.Indicator(label.Indicator) == nil {
 		return // the framework in force does not look for this, so no finding could match the label
 	}
 
@@ -106,7 +106,7 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	// reminder. "after" applies to supplied papers that somebody has looked at, and to a step that is overdue. Where
 	// labelInactivity gets the zero time for the step's due instant, the threshold applies whatever time the step has
 	// left.
-	unit := idle.Holder.Unit
+	unit := idle.Assignee.Unit
 	hasSupplement := p.hasSupplement(&idle.observation)
 	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // nobody has touched the case since the papers came
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
@@ -133,7 +133,7 @@ func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
 	switch {
 	case !p.owesApology(p.State(r.State)):
 	case p.workingMinutes(r.activeSince, due) > 2*workingDay:
-		p.labelSince("missing-apology", r.activeSince, r.Holder.Unit)
+		p.labelSince("missing-apology", r.activeSince, r.Assignee.Unit)
 	default:
 		p.labelAmbiguous("missing-apology", r.activeSince, "there was hardly time for an apology")
 	}
@@ -141,8 +141,8 @@ func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
 
 // owesApology reports whether nobody has apologised yet, although a state lets them.
 func (p *process) owesApology(s *procedure.State) bool {
-	return !p.apologised && slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-		return !mv.Automatic() && slices.Contains(mv.Issues, procedure.Apology)
+	return !p.apologised && slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
+		return !trans.Automatic() && slices.Contains(trans.Issues, procedure.Apology)
 	})
 }
 
@@ -180,7 +180,7 @@ func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time
 // about a quarter of a timer or more, and have used up about four fifths of that.
 func (p *process) isShelved() bool {
 	isStepOverdue := p.isWorkDue() && p.latest.Due.Before(p.city.now)
-	if !isStepOverdue || p.hasWorked || p.isVacant(p.latest.Holder.Unit, p.latest.Due) {
+	if !isStepOverdue || p.hasWorked || p.isVacant(p.latest.Assignee.Unit, p.latest.Due) {
 		return false
 	}
 
@@ -198,7 +198,7 @@ func (p *process) isShelved() bool {
 }
 
 // labelStoppedTimer labels a request for papers that paused a nearly expired timer. v is the case before the entry.
-func (p *process) labelStoppedTimer(v *observation, e *casefile.Entry) {
+func (p *process) labelStoppedTimer(v *observation, e *journal.Entry) {
 	// A request that ends the case gains it no time.
 	if !slices.Contains(e.Issued, procedure.SupplementRequest) || e.Outcome != "" {
 		return

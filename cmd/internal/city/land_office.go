@@ -13,9 +13,9 @@ const (
 	landProcedure = "parcel-split"
 )
 
-// landMove is one move of the case that bounces between the ward and the land office.
-type landMove struct {
-	storyMove
+// landTransition is one move of the case that bounces between the ward and the land office.
+type landTransition struct {
+	storyTransition
 	// officer is the officer of the land office who makes the move in the case's request, or "" for a move of the ward.
 	officer string
 }
@@ -23,16 +23,16 @@ type landMove struct {
 // A man applies to divide his parcel. The ward sends the file on within hours each time. The land office returns it
 // three times, twice after its time is up, and has it again at the end.
 var (
-	landOpening = storyMove{9, 8, 30, "", map[string]any{"owner_name": "Lê Văn Bình"}}
-	landMoves   = []landMove{
-		{storyMove{9, 14, 0, "send", nil}, ""},
-		{storyMove{8, 10, 0, "return_case", because("Bản vẽ thiếu tọa độ các mốc ranh giới")}, "tuyet"},
-		{storyMove{8, 15, 0, "send", nil}, ""},
-		{storyMove{5, 8, 30, "appraise", nil}, "tuyet"},
-		{storyMove{5, 11, 0, "return_case", because("Phường xác nhận lại lối đi chung")}, "khoi"},
-		{storyMove{5, 15, 0, "send", nil}, ""},
-		{storyMove{2, 9, 30, "return_case", because("Bổ sung ý kiến của hộ giáp ranh")}, "tuyet"},
-		{storyMove{2, 15, 30, "send", nil}, ""},
+	landOpening     = storyTransition{9, 8, 30, "", map[string]any{"owner_name": "Lê Văn Bình"}}
+	landTransitions = []landTransition{
+		{storyTransition{9, 14, 0, "send", nil}, ""},
+		{storyTransition{8, 10, 0, "return_case", because("Bản vẽ thiếu tọa độ các mốc ranh giới")}, "tuyet"},
+		{storyTransition{8, 15, 0, "send", nil}, ""},
+		{storyTransition{5, 8, 30, "appraise", nil}, "tuyet"},
+		{storyTransition{5, 11, 0, "return_case", because("Phường xác nhận lại lối đi chung")}, "khoi"},
+		{storyTransition{5, 15, 0, "send", nil}, ""},
+		{storyTransition{2, 9, 30, "return_case", because("Bổ sung ý kiến của hộ giáp ranh")}, "tuyet"},
+		{storyTransition{2, 15, 30, "send", nil}, ""},
 	}
 )
 
@@ -53,8 +53,8 @@ func (c *City) scheduleLandCase() {
 		if id == "" {
 			return
 		}
-		for _, move := range landMoves {
-			c.schedule(move.timeIn(at.district), func() { c.err = c.playLandMove(at, id, move) })
+		for _, transition := range landTransitions {
+			c.schedule(transition.timeIn(at.district), func() { c.err = c.playLandTransition(at, id, transition) })
 		}
 	})
 }
@@ -77,30 +77,30 @@ func (c *City) openLandCase(at site) string {
 	return result.Case
 }
 
-// playLandMove makes one move of the case with an id, or of its request. A move that has become impossible, as after a
+// playLandTransition makes one move of the case with an id, or of its request. A move that has become impossible, as after a
 // change of the ward's staff, is left out.
-func (c *City) playLandMove(ward site, id string, move landMove) error {
+func (c *City) playLandTransition(ward site, id string, transition landTransition) error {
 	current, err := ward.client.Case(c.ctx, id)
 	if err != nil {
 		return err
 	}
-	holder := current.Holder
-	if holder == nil { // the case is over, as when a visitor of the demo has ended it
+	assignee := current.Assignee
+	if assignee == nil { // the case is over, as when a visitor of the demo has ended it
 		return nil
 	}
 
 	client := ward.client
-	cmd := engine.Command{Event: move.event, Actor: move.officer, At: c.now, Input: move.values}
-	officers := ward.availableOfficers(holder.Unit, holder.Role)
-	hasRequest := holder.Office != nil && holder.Office.Request != nil
+	cmd := engine.Command{Event: transition.event, Actor: transition.officer, At: c.now, Input: transition.values}
+	officers := ward.availableOfficers(assignee.Unit, assignee.Role)
+	hasRequest := assignee.Office != nil && assignee.Office.Request != nil
 
 	switch {
 	// The land office acts in the request, which is a case of its own district.
-	case move.officer != "" && hasRequest:
+	case transition.officer != "" && hasRequest:
 		client = c.Engine.Operator().InDistrict(landOffice)
-		id = *holder.Office.Request
+		id = *assignee.Office.Request
 	// The sample ward lists the head of a unit first, and this is no work for a head, so the last officer does it.
-	case move.officer == "" && len(officers) > 0:
+	case transition.officer == "" && len(officers) > 0:
 		cmd.Actor, cmd.For = ward.actorFor(officers[len(officers)-1], c.now)
 	default: // the land office has no open request to act in, or no officer of the ward is available
 		return nil

@@ -40,7 +40,7 @@ func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
 	if _, err := town.Run(t.Context()); err != nil || stopped < 10 {
 		t.Fatalf("after %d procedures were stopped: %v", stopped, err)
 	}
-	if doc, err := report.For(ward).Overview(t.Context(), report.OverviewQuery{Rows: true}); err != nil || doc.Total().Circulating == 0 {
+	if doc, err := report.For(ward).Overview(t.Context(), report.OverviewQuery{Rows: true}); err != nil || doc.Total().Looping == 0 {
 		t.Errorf("no case is in a loop: %v", err)
 	} else if i := slices.IndexFunc(doc.Rows, func(r report.CaseRow) bool { return r.Field == "" || !strings.HasPrefix(r.Number, "H99.") }); i >= 0 {
 		t.Errorf("a case has no sector, or no number of the official form: %+v", doc.Rows[i])

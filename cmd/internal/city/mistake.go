@@ -5,7 +5,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
@@ -73,11 +73,11 @@ func (p *process) postponingValues() map[string]any {
 	// The limit of a step does not count, because the scenarios are about the due date of the case. Nor does a timer
 	// that has no due date before or after the correction, such as a paused one.
 	postpones := func(due view.MovedDue) bool {
-		return due.Timer != sla.Step && due.Old != nil && due.New != nil && due.New.After(*due.Old)
+		return due.Timer != sla.StepTimer && due.Old != nil && due.New != nil && due.New.After(*due.Old)
 	}
 
-	for _, datum := range p.file.Data {
-		field := p.Field(datum.Name)
+	for _, fieldValue := range p.file.Data {
+		field := p.Field(fieldValue.Name)
 		// Only enumerations and booleans have values that can be tried in turn. Other fields have no choices.
 		choices := field.Values
 		if field.Type == procedure.Boolean {
@@ -85,7 +85,7 @@ func (p *process) postponingValues() map[string]any {
 		}
 
 		for _, choice := range choices {
-			values := map[string]any{datum.Name: choice, engine.KeyReason: "Chọn nhầm khi tiếp nhận"}
+			values := map[string]any{fieldValue.Name: choice, engine.KeyReason: "Chọn nhầm khi tiếp nhận"}
 			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, cmd)
 			p.must(err)
@@ -189,7 +189,7 @@ func (p *process) workUntilLeft(percent int) {
 		}
 
 		// An officer takes the case on first, so that it does not lie unclaimed during the long wait below.
-		if !p.isAvailable(p.latest.Holder.Officer) && !p.takeOn() {
+		if !p.isAvailable(p.latest.Assignee.Officer) && !p.takeOn() {
 			continue // the visit has ended meanwhile
 		}
 		minutesOfStep := p.shareOfStep(70, 90)
@@ -206,9 +206,9 @@ func (p *process) workUntilLeft(percent int) {
 }
 
 // isDesksWithdrawal matches a withdrawal that only the applicant and the desk may enter.
-func isDesksWithdrawal(at site, s *procedure.State, mv *procedure.Move) bool {
+func isDesksWithdrawal(at site, s *procedure.State, trans *procedure.Transition) bool {
 	isOtherOffice := func(role string) bool { return isOfficial(role) && !slices.Contains(at.Open.By, role) }
-	return withdraws(at, s, mv) && !slices.ContainsFunc(mv.By, isOtherOffice)
+	return withdraws(at, s, trans) && !slices.ContainsFunc(trans.By, isOtherOffice)
 }
 
 // withdrawByMistake makes the desk withdraw the wrong case, and reopen it at once.
@@ -270,7 +270,7 @@ func (p *process) mustCorrect(event string, values map[string]any) {
 	p.noteActor(&request)
 	p.require(p.do(request))
 	if p.file.Pending != nil {
-		heads := casefile.Confirmers(p.Machine, p.timeline, &p.file, p.city.now)
+		heads := decider.Confirmers(p.Machine, p.timeline, &p.file, p.city.now)
 		p.require(slices.ContainsFunc(heads, func(head string) bool { return p.do(p.command(engine.Confirm, head)) }))
 	}
 	p.correction = event

@@ -39,9 +39,9 @@ func (c *City) publishText(ctx context.Context, name string, text []byte) (*mode
 		return nil, err
 	}
 
-	machine, def, faults := source.Procedure(file.Name, text, c.Procedures)
+	machine, def, diags := source.Procedure(file.Name, text, c.Procedures)
 	if machine == nil {
-		return nil, faults.Err()
+		return nil, diags.Err()
 	}
 	for _, opinion := range machine.Requests {
 		_, child := procedure.SplitRequest(opinion.Name)
@@ -92,10 +92,10 @@ func limitFrequency(l sla.Limit) int {
 
 // target returns the state that a move most likely leads to: the first of its branches with the best direction, open
 // rather than final. It returns "" if the case stays.
-func (m *model) target(mv *procedure.Move, from string) string {
+func (m *model) target(trans *procedure.Transition, from string) string {
 	best := ""
-	for i := range mv.Branches {
-		to := mv.Branches[i].To
+	for i := range trans.Branches {
+		to := trans.Branches[i].To
 		if to == "" {
 			continue
 		}
@@ -139,10 +139,10 @@ func (m *model) direction(to, from string) int {
 	return onward
 }
 
-// anyMove reports whether any move of any state matches.
-func (m *model) anyMove(matches func(*procedure.State, *procedure.Move) bool) bool {
+// anyTransition reports whether any move of any state matches.
+func (m *model) anyTransition(matches func(*procedure.State, *procedure.Transition) bool) bool {
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-		return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return matches(s, mv) })
+		return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool { return matches(s, trans) })
 	})
 }
 
@@ -158,30 +158,30 @@ func (at site) unitsOf(role string) []string { return at.timeline.Latest().Bound
 // sameUnits reports whether two roles are bound to the same units.
 func (at site) sameUnits(a, b string) bool { return slices.Equal(at.unitsOf(a), at.unitsOf(b)) }
 
-// mainMove returns the ordinary move out of a state: the one that leads to the nearest later state in the file. It
+// mainTransition returns the ordinary move out of a state: the one that leads to the nearest later state in the file. It
 // returns nil if there is none.
-func (at site) mainMove(s *procedure.State) (main *procedure.Move) {
-	for _, mv := range s.Moves {
-		to := at.target(mv, s.Name)
-		leadsOn := !mv.Automatic() && to != "" && at.direction(to, s.Name) == onward
+func (at site) mainTransition(s *procedure.State) (main *procedure.Transition) {
+	for _, trans := range s.Transitions {
+		to := at.target(trans, s.Name)
+		leadsOn := !trans.Automatic() && to != "" && at.direction(to, s.Name) == onward
 		if !leadsOn {
 			continue
 		}
-		if isUnusual := needsReason(mv) || at.leadsToWait(s, mv) || sendsBack(mv); isUnusual {
+		if isUnusual := needsReason(trans) || at.leadsToWait(s, trans) || sendsBack(trans); isUnusual {
 			continue
 		}
 
 		if main == nil || at.order[to] < at.order[at.target(main, s.Name)] {
-			main = mv
+			main = trans
 		}
 	}
 	return main
 }
 
 // leadsToWait reports whether a move leads from a working state to waiting states only.
-func (at site) leadsToWait(s *procedure.State, mv *procedure.Move) bool {
+func (at site) leadsToWait(s *procedure.State, trans *procedure.Transition) bool {
 	leadsToWork := func(b procedure.Branch) bool { return b.To != "" && at.State(b.To).WaitsFor == "" }
-	return s.WaitsFor == "" && at.target(mv, s.Name) != "" && !slices.ContainsFunc(mv.Branches, leadsToWork)
+	return s.WaitsFor == "" && at.target(trans, s.Name) != "" && !slices.ContainsFunc(trans.Branches, leadsToWork)
 }
 
 // hasSupplement reports whether the applicant has supplied all papers that the state waits for. The step's limit is
@@ -192,85 +192,87 @@ func (at site) hasSupplement(v *observation) bool {
 
 // isReview reports whether a state exists for one person to check the work of another.
 func isReview(s *procedure.State) bool {
-	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return len(mv.NotBy) > 0 })
+	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool { return len(trans.NotBy) > 0 })
 }
 
 // needsReason reports whether a move requires a reason, which marks it as unusual.
-func needsReason(mv *procedure.Move) bool {
-	return slices.Contains(mv.Needs, procedure.Need{Name: procedure.NeedReason})
+func needsReason(trans *procedure.Transition) bool {
+	return slices.Contains(trans.Needs, procedure.Need{Name: procedure.NeedReason})
 }
 
 // needsNothing reports whether all inputs of a move are optional.
-func needsNothing(mv *procedure.Move) bool {
-	return !slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional })
+func needsNothing(trans *procedure.Transition) bool {
+	return !slices.ContainsFunc(trans.Needs, func(n procedure.Need) bool { return !n.Optional })
 }
 
 // sendsBack reports whether a move may return the case for rework.
-func sendsBack(mv *procedure.Move) bool {
-	return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.SendsBack })
+func sendsBack(trans *procedure.Transition) bool {
+	return slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.SendsBack })
 }
 
 // isReissue reports whether a move withdraws a wrong result.
-func isReissue(mv *procedure.Move) bool { return mv.Event == procedure.ReissueEvent }
+func isReissue(trans *procedure.Transition) bool { return trans.Event == procedure.ReissueEvent }
 
-// moveFilter selects moves of a state by their effect. Scripts never name a move, so they work with any procedure.
-type moveFilter func(at site, state *procedure.State, mv *procedure.Move) bool
+// transitionFilter selects moves of a state by their effect. Scripts never name a move, so they work with any procedure.
+type transitionFilter func(at site, state *procedure.State, trans *procedure.Transition) bool
 
 // advances matches the main move.
-func advances(at site, s *procedure.State, mv *procedure.Move) bool { return mv == at.mainMove(s) }
+func advances(at site, s *procedure.State, trans *procedure.Transition) bool {
+	return trans == at.mainTransition(s)
+}
 
 // returnsCase matches a return for rework by the holder. A return that the holder only records for an outside body is
 // none, and neither is that of a finished result.
-func returnsCase(_ site, s *procedure.State, mv *procedure.Move) bool {
-	if s.WaitsFor == procedure.WaitsForAgency || isReissue(mv) {
+func returnsCase(_ site, s *procedure.State, trans *procedure.Transition) bool {
+	if s.WaitsFor == procedure.WaitsForAgency || isReissue(trans) {
 		return false
 	}
-	return sendsBack(mv) && (slices.Contains(mv.By, procedure.ByHolder) || slices.Contains(mv.By, s.Owner))
+	return sendsBack(trans) && (slices.Contains(trans.By, procedure.ByAssignee) || slices.Contains(trans.By, s.Owner))
 }
 
 // requestsSupplement matches a request to the applicant for papers.
-func requestsSupplement(_ site, _ *procedure.State, mv *procedure.Move) bool {
-	return slices.Contains(mv.Issues, procedure.SupplementRequest)
+func requestsSupplement(_ site, _ *procedure.State, trans *procedure.Transition) bool {
+	return slices.Contains(trans.Issues, procedure.SupplementRequest)
 }
 
 // answersRequest matches a move of the applicant that leads to an open state.
-func answersRequest(at site, s *procedure.State, mv *procedure.Move) bool {
-	to := at.target(mv, s.Name)
-	return to != "" && at.State(to).Outcome == "" && slices.Contains(mv.By, procedure.ByApplicant)
+func answersRequest(at site, s *procedure.State, trans *procedure.Transition) bool {
+	to := at.target(trans, s.Name)
+	return to != "" && at.State(to).Outcome == "" && slices.Contains(trans.By, procedure.ByApplicant)
 }
 
 // attachesDocument matches a move by which the applicant supplies papers without moving the case.
-func attachesDocument(at site, s *procedure.State, mv *procedure.Move) bool {
-	isByApplicant := slices.Contains(mv.By, procedure.ByApplicant)
-	return isByApplicant && s.WaitsFor == procedure.WaitsForApplicant && at.target(mv, s.Name) == ""
+func attachesDocument(at site, s *procedure.State, trans *procedure.Transition) bool {
+	isByApplicant := slices.Contains(trans.By, procedure.ByApplicant)
+	return isByApplicant && s.WaitsFor == procedure.WaitsForApplicant && at.target(trans, s.Name) == ""
 }
 
 // apologises matches an apology that leaves the case in its state.
-func apologises(at site, s *procedure.State, mv *procedure.Move) bool {
-	return slices.Contains(mv.Issues, procedure.Apology) && at.target(mv, s.Name) == ""
+func apologises(at site, s *procedure.State, trans *procedure.Transition) bool {
+	return slices.Contains(trans.Issues, procedure.Apology) && at.target(trans, s.Name) == ""
 }
 
 // addsDocument matches a move that adds a paper and leaves the case in its state.
-func addsDocument(at site, s *procedure.State, mv *procedure.Move) bool {
-	return at.target(mv, s.Name) == "" &&
-		slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional && at.Document(n.Name) != nil })
+func addsDocument(at site, s *procedure.State, trans *procedure.Transition) bool {
+	return at.target(trans, s.Name) == "" &&
+		slices.ContainsFunc(trans.Needs, func(n procedure.Need) bool { return !n.Optional && at.Document(n.Name) != nil })
 }
 
 // withdraws matches a withdrawal that either the applicant or an officer may enter.
-func withdraws(at site, s *procedure.State, mv *procedure.Move) bool {
-	to := at.target(mv, s.Name)
-	isByApplicantOrOfficer := slices.Contains(mv.By, procedure.ByApplicant) && len(mv.By) > 1
+func withdraws(at site, s *procedure.State, trans *procedure.Transition) bool {
+	to := at.target(trans, s.Name)
+	isByApplicantOrOfficer := slices.Contains(trans.By, procedure.ByApplicant) && len(trans.By) > 1
 	return to != "" && at.State(to).Outcome == procedure.Withdrawn && isByApplicantOrOfficer
 }
 
 // voids matches the cancellation, without a notice, of a case that was entered by mistake.
-func voids(at site, s *procedure.State, mv *procedure.Move) bool {
-	to := at.target(mv, s.Name)
-	return to != "" && at.State(to).Outcome == procedure.Cancelled && len(mv.Issues) == 0
+func voids(at site, s *procedure.State, trans *procedure.Transition) bool {
+	to := at.target(trans, s.Name)
+	return to != "" && at.State(to).Outcome == procedure.Cancelled && len(trans.Issues) == 0
 }
 
 // consults matches a move that opens a child case where the case could also go on without one.
-func consults(at site, s *procedure.State, mv *procedure.Move) bool {
-	to := at.target(mv, s.Name)
-	return to != "" && len(at.State(to).Opens) > 0 && at.leadsToWait(s, mv) && at.mainMove(s) != nil
+func consults(at site, s *procedure.State, trans *procedure.Transition) bool {
+	to := at.target(trans, s.Name)
+	return to != "" && len(at.State(to).Opens) > 0 && at.leadsToWait(s, trans) && at.mainTransition(s) != nil
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 )
@@ -22,8 +24,8 @@ type observation struct {
 	Received   time.Time // on paper, or of the voided case that this one replaces; otherwise Opened
 	State      string
 	Outcome    procedure.Outcome
-	// Holder, WaitsFor and Due are zero once the case has ended.
-	Holder    casefile.Holder
+	// Assignee, WaitsFor and Due are zero once the case has ended.
+	Assignee  journal.Assignee
 	WaitsFor  procedure.WaitsFor
 	Suspended bool
 	// Due is the limit of the step. Once the applicant has supplied all papers, it is the first date of any case timer.
@@ -33,13 +35,13 @@ type observation struct {
 }
 
 // entryOf reads the entry that a command has made.
-func (c *City) entryOf(result engine.Result) (*casefile.Entry, error) {
+func (c *City) entryOf(result engine.Result) (*journal.Entry, error) {
 	for rec, err := range c.Store.Journal(c.ctx, result.District, uuid.MustParse(result.Case), result.Seq-1) {
 		if err != nil {
 			return nil, err
 		}
 		if rec.Seq == result.Seq {
-			_, entry, err := casefile.DecodeEntry(rec.Bytes)
+			_, entry, err := journal.DecodeEntry(rec.Bytes)
 			return &entry, err
 		}
 	}
@@ -54,7 +56,7 @@ func (p *process) catchUp() error {
 			return err
 		}
 
-		_, entry, err := casefile.DecodeEntry(rec.Bytes)
+		_, entry, err := journal.DecodeEntry(rec.Bytes)
 		if err != nil {
 			return err
 		}
@@ -67,9 +69,9 @@ func (p *process) catchUp() error {
 		// The labels of idle need these instants, which the fold does not keep: a reminder brings in a shorter
 		// threshold, and a new holder after a reorganisation starts afresh.
 		switch entry.Kind {
-		case casefile.Reminded:
+		case journal.Reminded:
 			p.reminders = append(p.reminders, entry.At)
-		case casefile.Reorganised:
+		case journal.Reorganised:
 			p.reorganisedAt = entry.At
 		}
 	}
@@ -87,7 +89,7 @@ func (p *process) read() (observation, error) {
 		Seq:       file.Seq,
 		At:        file.At,
 		Opened:    file.Opened,
-		Received:  cmp.Or(file.Predecessor.Receipt, file.Arrived),
+		Received:  cmp.Or(file.Predecessor.ReceivedAt, file.Arrived),
 		State:     file.State,
 		Outcome:   file.Outcome,
 		Suspended: file.Suspended(),
@@ -102,7 +104,7 @@ func (p *process) read() (observation, error) {
 		return seen, nil
 	}
 
-	seen.Holder = file.Holder
+	seen.Assignee = file.Assignee
 	seen.WaitsFor = file.Wait
 	// Once the papers are supplied, the limit of the step is paused, because it was the applicant's time to answer. Due
 	// is then the first date of a case timer. observe discards that date, but overdueTimers takes it as the step's
@@ -110,15 +112,15 @@ func (p *process) read() (observation, error) {
 	if file.Supplied {
 		seen.Due = casefile.StatusOf(p.Machine, file).Due
 	} else if !file.Suspended() { // no step falls due during a suspension
-		seen.Due = file.Visit.Due
+		seen.Due = file.StepTimer.Due
 	}
 	return seen, nil
 }
 
 // allowed returns what an actor may do now.
-func (p *process) allowed(actor, onBehalfOf string) []casefile.Option {
+func (p *process) allowed(actor, onBehalfOf string) []decider.Option {
 	p.must(p.catchUp())
 	now, err := p.city.Engine.Now(p.city.ctx)
 	p.must(err)
-	return casefile.OptionsFor(p.Machine, p.timeline, &p.file, actor, onBehalfOf, calendar.Later(now, p.file.At))
+	return decider.OptionsFor(p.Machine, p.timeline, &p.file, actor, onBehalfOf, calendar.Later(now, p.file.At))
 }

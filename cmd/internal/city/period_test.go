@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
@@ -49,9 +49,9 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	testenv.NeedFull(t)
 	ctx := t.Context()
 	st := memory.New(memory.Config{Virtual: true})
-	framework, err := report.Framework("")
+	indicatorSet, err := report.IndicatorSet("")
 	must(t, err)
-	files := slices.Concat(samples(t), []city.File{city.ScenarioDistrict()}, city.DisruptedDistricts(), city.HabitDistricts(framework, ""))
+	files := slices.Concat(samples(t), []city.File{city.ScenarioDistrict()}, city.DisruptedDistricts(), city.HabitDistricts(indicatorSet, ""))
 	town, err := city.New(ctx, city.Config{Store: st, Procedures: city.World, Seed: 21, Weeks: 7, Rate: 30}, files)
 	must(t, err)
 	_, err = town.Run(ctx)
@@ -60,7 +60,7 @@ func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
 	enterLetterLate(t, office)
 	migrateLetters(t, office)
 	must(t, town.Engine.RunOnce(ctx))
-	requireKinds(t, st, casefile.Corrected, casefile.Voided, casefile.Reopened, casefile.ReceivedEarlier, casefile.Migrated)
+	requireKinds(t, st, journal.Corrected, journal.Voided, journal.Reopened, journal.ReceivedEarlier, journal.Migrated)
 
 	hidden := &withoutCursors{Store: st}
 	whole, err := engine.Open(ctx, engine.Config{
@@ -154,15 +154,15 @@ func checkNoFindingAfterTheEnd(t *testing.T, client *engine.Client) {
 }
 
 // requireKinds fails unless the logs have an entry of each kind.
-func requireKinds(t *testing.T, st store.Store, kinds ...casefile.Kind) {
+func requireKinds(t *testing.T, st store.Store, kinds ...journal.Kind) {
 	districts, err := st.Districts(t.Context())
 	must(t, err)
 	for _, d := range districts {
 		for rec, err := range st.Log(t.Context(), d.Name, 0) {
 			must(t, err)
-			_, entry, err := casefile.DecodeEntry(rec.Bytes)
+			_, entry, err := journal.DecodeEntry(rec.Bytes)
 			must(t, err)
-			kinds = slices.DeleteFunc(kinds, func(k casefile.Kind) bool { return k == entry.Kind })
+			kinds = slices.DeleteFunc(kinds, func(k journal.Kind) bool { return k == entry.Kind })
 		}
 	}
 	if len(kinds) > 0 {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -23,7 +23,7 @@ type queueTime struct {
 }
 
 // noteQueueTime begins a new queueTime if an entry that has just been applied to p.file touches the case.
-func (p *process) noteQueueTime(e *casefile.Entry) {
+func (p *process) noteQueueTime(e *journal.Entry) {
 	next := p.queueTimeFrom(e.At)
 	if n := len(p.queueTimes); n > 0 {
 		last := &p.queueTimes[n-1]
@@ -32,7 +32,7 @@ func (p *process) noteQueueTime(e *casefile.Entry) {
 			return
 		}
 
-		isForward := e.Kind == casefile.Moved && e.ByOfficer() && e.Handover.ReturnNumber == 0
+		isForward := e.Kind == journal.Moved && e.ByOfficer() && e.Handover.ReturnNumber == 0
 		last.to = e.At
 		last.isFinished = hasLeft && isForward
 		if !hasLeft {
@@ -52,7 +52,7 @@ func (p *process) queueTimeFrom(at time.Time) queueTime {
 		if !timer.Active {
 			continue
 		}
-		next.unit = p.file.Holder.Unit
+		next.unit = p.file.Assignee.Unit
 		if isWorkDue && timer.Due.After(lastDue) {
 			lastDue = timer.Due
 			next.limit = timer.Limit.Limit
@@ -65,7 +65,7 @@ func (p *process) queueTimeFrom(at time.Time) queueTime {
 // labelOvertakenCases labels easy-first where nobody planned it. The scripts of cases are drawn independently, so
 // several that neglect a hard case may meet in one unit, which goes on with its easy cases.
 func (c *City) labelOvertakenCases() {
-	if c.framework.Indicator("easy-first") == nil {
+	if c.indicatorSet.Indicator("easy-first") == nil {
 		return
 	}
 
@@ -89,7 +89,7 @@ func (d *district) queueOf(unit string) (queue []queueTime) {
 	for _, p := range d.city.processes {
 		for _, period := range p.queueTimes {
 			if p.district == d && period.unit == unit && period.allowed > 0 {
-				period.to = calendar.Sooner(period.to, d.city.now)
+				period.to = calendar.Earliest(period.to, d.city.now)
 				queue = append(queue, period)
 			}
 		}
@@ -119,7 +119,7 @@ func (d *district) overtakingLabel(queue []queueTime) (label Label, ok bool) {
 		label.Units = []string{easy.unit}
 		label.To = calendar.Later(label.To, easy.to)
 		for _, period := range neglected {
-			label.From = calendar.Sooner(label.From, period.from)
+			label.From = calendar.Earliest(label.From, period.from)
 		}
 		if len(d.neglectedFor(easy, queue, rest+percentMargin)) >= hard {
 			label.Ambiguous = ""

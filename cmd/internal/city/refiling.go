@@ -34,11 +34,11 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 // withdrawAndRefile has the office withdraw a case that is nearly late. The applicant applies again.
 func withdrawAndRefile(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
-	tookOn, officer := p.city.now, p.latest.Holder.Officer
+	tookOn, officer := p.city.now, p.latest.Assignee.Officer
 	p.idleUntilDeadline()
-	p.require(p.latest.Holder.Officer == officer) // whoever takes over from a colleague has not sat on the case
+	p.require(p.latest.Assignee.Officer == officer) // whoever takes over from a colleague has not sat on the case
 	p.require(p.workingMinutes(tookOn, p.city.now) > 2*workingDay+margin)
-	unit, since := p.latest.Holder.Unit, p.latest.Opened
+	unit, since := p.latest.Assignee.Unit, p.latest.Opened
 	p.require(p.tryMakeAs(isOfficial, withdraws))
 	p.scheduleFollowUp(daysLater, func(p *process) { p.labelSince("passed-on", since, unit) })
 }

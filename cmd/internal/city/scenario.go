@@ -55,7 +55,7 @@ func (c *City) draw() (drawn casting, where []site) {
 func (c *City) refillDeck() {
 	for i := range scenarios {
 		k := &scenarios[i]
-		isWanted := c.framework.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator)
+		isWanted := c.indicatorSet.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator)
 		if isWanted && len(c.sitesToDraw(k)) > 0 {
 			c.deck = append(c.deck, k, k)
 		}
@@ -119,10 +119,10 @@ func both(a, b func(site) bool) func(site) bool {
 }
 
 // offers matches sites where a working state has a matching move that may be made any number of times.
-func offers(matches moveFilter) func(site) bool {
+func offers(matches transitionFilter) func(site) bool {
 	return func(at site) bool {
-		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-			return s.WaitsFor == "" && !mv.Automatic() && mv.AtMost == 0 && matches(at, s, mv)
+		return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
+			return s.WaitsFor == "" && !trans.Automatic() && trans.AtMost == 0 && matches(at, s, trans)
 		})
 	}
 }
@@ -137,8 +137,8 @@ func (at site) canBounce(s *procedure.State) bool { return !isReview(s) && at.re
 
 // returnsToOtherUnit reports whether a state may return a case to another unit without limit.
 func (at site) returnsToOtherUnit(s *procedure.State) bool {
-	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-		return returnsCase(at, s, mv) && mv.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(mv, s.Name)).Owner)
+	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
+		return returnsCase(at, s, trans) && trans.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(trans, s.Name)).Owner)
 	})
 }
 
@@ -147,12 +147,12 @@ func allowsDraftDisputes(at site) bool { return slices.ContainsFunc(at.States, a
 
 // returnsWithinUnit reports whether a state may return a case, without limit, to the previous step in the same unit.
 func (at site) returnsWithinUnit(s *procedure.State) bool {
-	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-		if !returnsCase(at, s, mv) || mv.AtMost > 0 {
+	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
+		if !returnsCase(at, s, trans) || trans.AtMost > 0 {
 			return false
 		}
-		previous := at.State(at.target(mv, s.Name))
-		main := at.mainMove(previous)
+		previous := at.State(at.target(trans, s.Name))
+		main := at.mainTransition(previous)
 		return at.sameUnits(s.Owner, previous.Owner) && main != nil && at.target(main, previous.Name) == s.Name
 	})
 }
@@ -160,11 +160,11 @@ func (at site) returnsWithinUnit(s *procedure.State) bool {
 // allowsRework reports whether two units may return a case to the same step.
 func allowsRework(at site) bool {
 	returnedBy := map[string]string{} // role, by the state that it returns cases to
-	return at.LoopPolicy == nil && at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-		if !returnsCase(at, s, mv) || mv.AtMost > 0 {
+	return at.LoopPolicy == nil && at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
+		if !returnsCase(at, s, trans) || trans.AtMost > 0 {
 			return false
 		}
-		step := at.target(mv, s.Name)
+		step := at.target(trans, s.Name)
 		other := returnedBy[step]
 		returnedBy[step] = s.Owner
 		return other != "" && !at.sameUnits(other, s.Owner)
@@ -209,7 +209,7 @@ func allowsEscalation(at site) bool {
 
 // acceptsLooseDocuments reports whether requested papers may arrive without moving the case.
 func acceptsLooseDocuments(at site) bool {
-	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return attachesDocument(at, s, mv) })
+	return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool { return attachesDocument(at, s, trans) })
 }
 
 // hasLongTimer reports whether a timer runs for more than two working days.
@@ -236,14 +236,14 @@ func minWorkingDays(l sla.Limit) int64 {
 // hasSkippableStep reports whether a step of several days may pass to another unit either with or without inputs.
 func hasSkippableStep(at site) bool {
 	isLong := func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 1 }
-	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+	return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
 		isLongWork := slices.ContainsFunc(s.Within.Limits, isLong) && s.WaitsFor == "" && !isReview(s)
-		if !isLongWork || !advances(at, s, mv) {
+		if !isLongWork || !advances(at, s, trans) {
 			return false
 		}
 
-		hasOnlyOptionalInputs := len(mv.Needs) > 0 && needsNothing(mv)
-		next := at.State(at.target(mv, s.Name))
+		hasOnlyOptionalInputs := len(trans.Needs) > 0 && needsNothing(trans)
+		next := at.State(at.target(trans, s.Name))
 		return hasOnlyOptionalInputs && !at.sameUnits(s.Owner, next.Owner)
 	})
 }
@@ -251,11 +251,11 @@ func hasSkippableStep(at site) bool {
 // canConsult matches sites that can open a child case whose procedure matches.
 func canConsult(matches func(*model) bool) func(site) bool {
 	return func(at site) bool {
-		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-			if mv.Automatic() || !consults(at, s, mv) {
+		return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
+			if trans.Automatic() || !consults(at, s, trans) {
 				return false
 			}
-			child := at.State(at.target(mv, s.Name)).Opens[0]
+			child := at.State(at.target(trans, s.Name)).Opens[0]
 			return matches(at.city.models[child.Procedure])
 		})
 	}
@@ -263,8 +263,8 @@ func canConsult(matches func(*model) bool) func(site) bool {
 
 // endsOnSilence reports whether a one-step procedure moves on by itself if the unit does not answer.
 func endsOnSilence(m *model) bool {
-	return m.isOneStep() && m.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-		return s.WaitsFor == "" && mv.Automatic()
+	return m.isOneStep() && m.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
+		return s.WaitsFor == "" && trans.Automatic()
 	})
 }
 
@@ -273,6 +273,6 @@ func waitsForAnswer(m *model) bool { return m.isOneStep() && !endsOnSilence(m) }
 // isOneStep reports whether the main move of the first state ends the case.
 func (m *model) isOneStep() bool {
 	first := m.State(m.target(m.Open, ""))
-	main := site{model: m}.mainMove(first)
+	main := site{model: m}.mainTransition(first)
 	return main != nil && m.State(m.target(main, first.Name)).Outcome != ""
 }

@@ -45,7 +45,7 @@ func (p *process) runUntil(holds func() bool) {
 }
 
 // takeOnWhere runs the case until a matching move is possible, and has an officer take the case on.
-func (p *process) takeOnWhere(matches moveFilter) {
+func (p *process) takeOnWhere(matches transitionFilter) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(matches) && p.takeOn() })
 }
 
@@ -61,7 +61,7 @@ func (p *process) takeOnSomewhere(matches func() bool) {
 		}
 
 		// takeOn also succeeds at a vacant desk, where nobody has taken the case on.
-		return p.isWorkDue() && len(p.actorsIn(procedure.ByHolder)) > 0
+		return p.isWorkDue() && len(p.actorsIn(procedure.ByAssignee)) > 0
 	})
 }
 
@@ -85,54 +85,56 @@ func (p *process) justArrived() bool {
 
 // handsOver reports whether the main move leads to another unit.
 func (p *process) handsOver() bool {
-	main := p.mainMove(p.current())
+	main := p.mainTransition(p.current())
 	if main == nil {
 		return false
 	}
 	next := p.State(p.target(main, p.latest.State))
-	return next.Outcome == "" && !p.sameUnits(p.latest.Holder.Role, next.Owner)
+	return next.Outcome == "" && !p.sameUnits(p.latest.Assignee.Role, next.Owner)
 }
 
 // canAddWork reports whether the main move accepts inputs.
 func (p *process) canAddWork() bool {
-	main := p.mainMove(p.current())
+	main := p.mainTransition(p.current())
 	return main != nil && len(main.Needs) > 0
 }
 
 // canSkipWork reports whether the main move hands the case over, needs no input and issues no document.
 func (p *process) canSkipWork() bool {
-	main := p.mainMove(p.current())
+	main := p.mainTransition(p.current())
 	return p.handsOver() && len(main.Issues) == 0 && needsNothing(main)
 }
 
-// matchingMoves returns the manual moves of the current state that match.
-func (p *process) matchingMoves(matches moveFilter) (list []*procedure.Move) {
+// matchingTransitions returns the manual moves of the current state that match.
+func (p *process) matchingTransitions(matches transitionFilter) (list []*procedure.Transition) {
 	s := p.current()
-	for _, mv := range s.Moves {
-		if !mv.Automatic() && matches(p.site, s, mv) {
-			list = append(list, mv)
+	for _, trans := range s.Transitions {
+		if !trans.Automatic() && matches(p.site, s, trans) {
+			list = append(list, trans)
 		}
 	}
 	return list
 }
 
 // canMake reports whether the current state has a matching move.
-func (p *process) canMake(matches moveFilter) bool { return len(p.matchingMoves(matches)) > 0 }
+func (p *process) canMake(matches transitionFilter) bool {
+	return len(p.matchingTransitions(matches)) > 0
+}
 
 // mustMake makes a matching move, or aborts the script.
-func (p *process) mustMake(matches moveFilter, edits ...func(*engine.Command)) {
+func (p *process) mustMake(matches transitionFilter, edits ...func(*engine.Command)) {
 	p.require(p.tryMake(matches, edits...))
 }
 
 // tryMake makes the first matching move that anybody may make, and reports whether one was accepted.
-func (p *process) tryMake(matches moveFilter, edits ...func(*engine.Command)) bool {
+func (p *process) tryMake(matches transitionFilter, edits ...func(*engine.Command)) bool {
 	return p.tryMakeAs(func(string) bool { return true }, matches, edits...)
 }
 
 // tryMakeAs is tryMake restricted to some roles.
-func (p *process) tryMakeAs(role func(string) bool, matches moveFilter, edits ...func(*engine.Command)) bool {
-	for _, mv := range p.matchingMoves(matches) {
-		for _, by := range mv.By {
+func (p *process) tryMakeAs(role func(string) bool, matches transitionFilter, edits ...func(*engine.Command)) bool {
+	for _, trans := range p.matchingTransitions(matches) {
+		for _, by := range trans.By {
 			if !role(by) {
 				continue
 			}
@@ -140,7 +142,7 @@ func (p *process) tryMakeAs(role func(string) bool, matches moveFilter, edits ..
 				actor, onBehalfOf := p.actorFor(who, p.city.now)
 				options := p.allowed(actor, onBehalfOf)
 				for i := range options {
-					if options[i].Event == mv.Event && p.move(&options[i], actor, onBehalfOf, edits...) {
+					if options[i].Event == trans.Event && p.transition(&options[i], actor, onBehalfOf, edits...) {
 						return true
 					}
 				}
@@ -154,9 +156,9 @@ func isOfficial(role string) bool { return role != procedure.ByApplicant }
 
 // forward forwards the case to another unit, or aborts the script.
 func (p *process) forward(to string) {
-	officer := p.latest.Holder.Officer
+	officer := p.latest.Assignee.Officer
 	if officer == "" {
-		officer = pick(p.city, p.actorsIn(procedure.ByHolder))
+		officer = pick(p.city, p.actorsIn(procedure.ByAssignee))
 	}
 	cmd := p.command(engine.Forward, officer)
 	cmd.Input = map[string]any{engine.KeyUnit: to, engine.KeyReason: pick(p.city, reasons)}
@@ -168,7 +170,7 @@ func (p *process) forwardTargets() (units []*organisation.Unit) {
 	s := p.current()
 	for _, role := range append([]string{s.Owner}, s.ForwardTo...) {
 		for _, id := range p.unitsOf(role) {
-			if u := p.unit(id); u != nil && id != p.latest.Holder.Unit && !slices.Contains(units, u) {
+			if u := p.unit(id); u != nil && id != p.latest.Assignee.Unit && !slices.Contains(units, u) {
 				units = append(units, u)
 			}
 		}

@@ -11,8 +11,8 @@ import (
 
 // stepTime is the time of all stays in one step.
 type stepTime struct {
-	stays                 []stay
-	used, allowed, excess time.Duration
+	stays                  []stay
+	used, allowed, overrun time.Duration
 }
 
 // party is an officer in a unit, or a unit.
@@ -32,8 +32,8 @@ func (p *process) labelOverdue() {
 	shares := map[party]time.Duration{}
 	var total time.Duration
 	for _, t := range steps {
-		p.divideExcess(t, shares)
-		total += t.excess
+		p.divideOverrun(t, shares)
+		total += t.overrun
 	}
 	total = max(total, lateness) // what no step explains is the fault of the procedure's limits
 
@@ -57,13 +57,13 @@ func (p *process) labelOverdue() {
 func (p *process) labelDelaysIn(
 	t *stepTime, largest map[string]time.Duration, total time.Duration, missed []sla.PastLimit,
 ) {
-	if t.excess == 0 {
+	if t.overrun == 0 {
 		return
 	}
 
 	overAt := p.overAt(t)
 	for _, s := range t.stays {
-		unit := s.holder.Unit
+		unit := s.assignee.Unit
 		isNamed, isNear := judgeShare(largest[unit], total)
 		// A wait has no unit, and neither has a gap that is charged to nobody. A small share gives no finding.
 		if unit == "" || (!isNamed && !isNear) {
@@ -98,13 +98,13 @@ func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 		}
 
 		for _, s := range t.stays {
-			if s.holder.Unit == "" || !s.from.Before(due) || s.to.Before(due) || t.used < t.allowed {
+			if s.assignee.Unit == "" || !s.from.Before(due) || s.to.Before(due) || t.used < t.allowed {
 				continue
 			}
 			if i := slices.IndexFunc(t.stays, func(s stay) bool { return s.endsInPass }); i >= 0 {
 				s = t.stays[i]
 			}
-			p.labelLate(Label{From: due, Units: []string{s.holder.Unit}}, missed)
+			p.labelLate(Label{From: due, Units: []string{s.assignee.Unit}}, missed)
 		}
 	}
 }
@@ -131,8 +131,8 @@ func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 // request (a child case) without a case timer, that is the limit of the step.
 func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration) {
 	timers := p.file.Timers
-	if !p.file.IsStepTimer(sla.Step) {
-		timers = []sla.Timer{p.file.Visit}
+	if !p.file.IsStepTimer(sla.StepTimer) {
+		timers = []sla.Timer{p.file.StepTimer}
 	}
 
 	for _, timer := range timers {
@@ -158,7 +158,7 @@ func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration
 func (p *process) ranDuring(limits []sla.PastLimit, t *stepTime) bool {
 	for _, limit := range limits {
 		for _, s := range t.stays {
-			from, to := calendar.Later(s.from, limit.Started), calendar.Sooner(s.to, limit.Stopped)
+			from, to := calendar.Later(s.from, limit.Started), calendar.Earliest(s.to, limit.Stopped)
 			if runningTime(p.cal, from, to, limit.Pauses) > 0 {
 				return true
 			}
@@ -192,9 +192,9 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 
 		switch {
 		case kind == waitForRequests: // the wait takes over the excess of its child cases
-			t.excess = p.excessOfRequests(t, steps[:i], steps[i+1:])
+			t.overrun = p.overrunOfRequests(t, steps[:i], steps[i+1:])
 		case t.allowed != noLimit: // a step without any limit cannot have excess
-			t.excess = max(t.used-t.allowed, 0)
+			t.overrun = max(t.used-t.allowed, 0)
 		}
 	}
 	return steps
@@ -220,7 +220,7 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 		}
 
 		// A step takes only the time in which the timer was running, and no more than its time without the excess.
-		taken := min(used, other.used-other.excess)
+		taken := min(used, other.used-other.overrun)
 		// The excess of a wait may include the time of earlier waits for the same request, which makes taken negative.
 		// That gives their time back, but no more than they have taken off this timer.
 		if other.stays[0].step.kind == waitForRequests {
@@ -232,10 +232,10 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	return max(rest, 0) // the earlier steps may have been allowed more than the whole timer
 }
 
-// excessOfRequests returns the largest excess that a request (a child case) of a wait had by the end of that wait. A
+// overrunOfRequests returns the largest excess that a request (a child case) of a wait had by the end of that wait. A
 // request belongs only to the last wait during which it was open, so that its excess does not count twice. It passes on
 // at most the length of that wait, and the time of its earlier waits that is not excess yet.
-func (p *process) excessOfRequests(wait *stepTime, earlier, later []*stepTime) (largest time.Duration) {
+func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) (largest time.Duration) {
 	end := wait.stays[len(wait.stays)-1].to
 	for _, child := range p.file.Children {
 		request := p.city.findProcess(child.ID)
@@ -253,9 +253,9 @@ func (p *process) excessOfRequests(wait *stepTime, earlier, later []*stepTime) (
 			continue
 		}
 
-		var excess time.Duration
+		var overrun time.Duration
 		for _, t := range request.stepTimes(end) {
-			excess += t.excess
+			overrun += t.overrun
 		}
 
 		// The request was open in an earlier wait if it outlasted that wait's start, and was made before its end. The
@@ -263,19 +263,19 @@ func (p *process) excessOfRequests(wait *stepTime, earlier, later []*stepTime) (
 		var uncharged time.Duration
 		for _, t := range earlier {
 			if outlastsStartOf(t) && child.RequestedAt.Before(t.stays[len(t.stays)-1].to) {
-				uncharged += t.used - t.excess
+				uncharged += t.used - t.overrun
 			}
 		}
-		largest = max(largest, min(excess, wait.used+max(uncharged, 0)))
+		largest = max(largest, min(overrun, wait.used+max(uncharged, 0)))
 	}
 	return largest
 }
 
-// divideExcess adds the excess of a step to the shares. Vacant time takes it first, for the unit above. The time
+// divideOverrun adds the excess of a step to the shares. Vacant time takes it first, for the unit above. The time
 // before a pass is next. The rest goes to the units by their time, and of that to an officer what they held beyond the
 // whole limit.
-func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
-	if t.excess == 0 {
+func (p *process) divideOverrun(t *stepTime, shares map[party]time.Duration) {
+	if t.overrun == 0 {
 		return
 	}
 
@@ -288,21 +288,21 @@ func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
 		vacant[party{unit: p.unitAbove(s)}] += p.cal.Between(s.from, s.to) - atWork
 
 		// Time without an officer remains the unit's, and so does the time for which the officer was on leave.
-		unit, holder := party{unit: s.holder.Unit}, party{s.holder.Unit, s.holder.Officer}
-		away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(holder.officer)))
+		unit, assignee := party{unit: s.assignee.Unit}, party{s.assignee.Unit, s.assignee.Officer}
+		away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(assignee.officer)))
 		present := runningTime(p.cal, s.from, s.to, away)
 
 		isPassedIn[s.state] = isPassedIn[s.state] || s.endsInPass
 		if isPassedIn[s.state] {
-			passed[holder] += present
+			passed[assignee] += present
 			passed[unit] += atWork - present
 		} else {
-			held[holder] += present
+			held[assignee] += present
 			staffed[unit] += atWork
 		}
 	}
 
-	left := t.excess
+	left := t.overrun
 	for _, weights := range []map[party]time.Duration{vacant, passed, staffed} {
 		var all time.Duration
 		for _, weight := range weights {
@@ -315,10 +315,10 @@ func (p *process) divideExcess(t *stepTime, shares map[party]time.Duration) {
 	}
 
 	// An officer's share is taken out of the unit's, so that it does not count twice.
-	for holder, used := range held {
+	for assignee, used := range held {
 		beyond := max(used-t.allowed, 0)
-		shares[holder] += beyond
-		shares[party{unit: holder.unit}] -= beyond
+		shares[assignee] += beyond
+		shares[party{unit: assignee.unit}] -= beyond
 	}
 }
 
@@ -329,12 +329,12 @@ func portion(amount, part, whole time.Duration) time.Duration {
 
 // vacanciesOf returns the periods of a stay in which a disruption left its unit without anybody at work.
 func (p *process) vacanciesOf(s stay) (periods []calendar.Pause) {
-	if s.holder.Role == "" { // it is a wait or a gap
+	if s.assignee.Role == "" { // it is a wait or a gap
 		return nil
 	}
 
-	for _, vacancy := range p.vacancies[s.holder.Unit] {
-		from, to := calendar.Later(vacancy.From, s.from), calendar.Sooner(vacancy.To, s.to)
+	for _, vacancy := range p.vacancies[s.assignee.Unit] {
+		from, to := calendar.Later(vacancy.From, s.from), calendar.Earliest(vacancy.To, s.to)
 		if from.Before(to) {
 			periods = append(periods, calendar.Pause{From: from, To: to})
 		}
@@ -344,16 +344,16 @@ func (p *process) vacanciesOf(s stay) (periods []calendar.Pause) {
 
 // unitAbove returns the unit whose share a vacancy in a stay is.
 func (p *process) unitAbove(s stay) string {
-	unit := p.timeline.At(s.from).Unit(s.holder.Unit)
+	unit := p.timeline.At(s.from).Unit(s.assignee.Unit)
 	if unit == nil {
-		return s.holder.Unit
+		return s.assignee.Unit
 	}
 	return cmp.Or(unit.Parent, unit.ID)
 }
 
 // overAt returns when the limit of a step was used up.
 func (p *process) overAt(t *stepTime) time.Time {
-	left := t.used - t.excess
+	left := t.used - t.overrun
 	for _, s := range t.stays {
 		used := p.cal.Between(s.from, s.to)
 		if used <= left {
@@ -372,5 +372,5 @@ func (p *process) overAt(t *stepTime) time.Time {
 
 // arrivalIn returns when a unit first had the case in a step.
 func (p *process) arrivalIn(t *stepTime, unit string) time.Time {
-	return t.stays[slices.IndexFunc(t.stays, func(s stay) bool { return s.holder.Unit == unit })].from
+	return t.stays[slices.IndexFunc(t.stays, func(s stay) bool { return s.assignee.Unit == unit })].from
 }

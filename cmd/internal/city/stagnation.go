@@ -61,14 +61,14 @@ func (p *process) bringDocuments() {
 // leaveInPool leaves a case unclaimed in its unit until the step is late and the case counts as idle.
 func leaveInPool(p *process) {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && p.latest.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1 && p.city.chance(50)
+		return p.isWorkDue() && p.latest.Assignee.Officer == "" && len(p.actorsIn(procedure.ByAssignee)) > 1 && p.city.chance(50)
 	})
 	p.idlePast(p.thresholdFrom("after", p.city.now), 4, 30)
 }
 
 // takeLate claims a case late, but within the threshold.
 func takeLate(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.latest.Holder.Officer == "" })
+	p.runUntil(func() bool { return p.isWorkDue() && p.latest.Assignee.Officer == "" })
 	p.require(p.wait(min(p.minutesUntil(p.latest.Due)/2, 12*60)))
 	p.claim(p.chooseOfficer())
 }
@@ -114,8 +114,8 @@ func ignoreWarning(p *process) {
 func (p *process) remindAfter(minutes int) {
 	p.require(p.wait(minutes))
 	touched, isSent := p.touchedAt, false
-	for u := p.unit(p.latest.Holder.Unit); u != nil && !isSent; u = p.unit(u.Parent) {
-		isSent = u.Head != "" && u.Head != p.latest.Holder.Officer && p.do(p.command(engine.Remind, u.Head))
+	for u := p.unit(p.latest.Assignee.Unit); u != nil && !isSent; u = p.unit(u.Parent) {
+		isSent = u.Head != "" && u.Head != p.latest.Assignee.Officer && p.do(p.command(engine.Remind, u.Head))
 	}
 	p.touchedAt = touched
 	p.require(isSent)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -21,8 +22,8 @@ type stay struct {
 	from, to time.Time // to is zero while the stay lasts
 	step     step
 	state    string // tells apart the states that share a step
-	// holder names an officer also if the unit has only one for the work.
-	holder casefile.Holder
+	// assignee names an officer also if the unit has only one for the work.
+	assignee journal.Assignee
 	// limit is the working time that the visit was given, or noLimit.
 	limit time.Duration
 	// endsInPass is set if the holder chose to leave the work to somebody else.
@@ -55,19 +56,19 @@ const (
 
 // noteStay ends the current stay with an entry that has just been applied to p.file, and begins the next if work is
 // owed.
-func (p *process) noteStay(e *casefile.Entry) {
+func (p *process) noteStay(e *journal.Entry) {
 	at := e.EffectiveAt()
 	// No stay is open before the first entry, or while no work was owed.
 	if n := len(p.stays); n > 0 && p.stays[n-1].to.IsZero() {
 		at = calendar.Later(at, p.stays[n-1].from) // a backdated entry must not end a stay before it began
 		p.stays[n-1].to = at
-		p.stays[n-1].endsInPass = p.isPassBy(p.stays[n-1].holder, e)
+		p.stays[n-1].endsInPass = p.isPassBy(p.stays[n-1].assignee, e)
 	}
 
 	// An entry such as a reopening records a gap, which is past time in which the journal showed no holder. A gap in
 	// which the case would have waited anyway delayed no work.
 	if !e.Gap.To.IsZero() && e.Gap.Wait == "" {
-		p.stays = append(p.stays, gapStay(e.Gap.From, e.Gap.To, e.Gap.Holder.Unit))
+		p.stays = append(p.stays, gapStay(e.Gap.From, e.Gap.To, e.Gap.Assignee.Unit))
 	}
 	// A migration may rename states, and the stays in a step must still add up under its new name.
 	if e.Migration != nil {
@@ -83,17 +84,17 @@ func (p *process) noteStay(e *casefile.Entry) {
 }
 
 // isPassBy reports whether an entry is the forward of a unit that still has the role, or an officer's own release.
-func (p *process) isPassBy(holder casefile.Holder, e *casefile.Entry) bool {
-	if e.Kind == casefile.Forwarded {
-		return slices.Contains(p.file.UnitsFor(p.Machine, p.timeline.At(e.At), holder.Role), holder.Unit)
+func (p *process) isPassBy(assignee journal.Assignee, e *journal.Entry) bool {
+	if e.Kind == journal.Forwarded {
+		return slices.Contains(p.file.UnitsFor(p.Machine, p.timeline.At(e.At), assignee.Role), assignee.Unit)
 	}
-	changesOfficer := e.Kind == casefile.Released || e.Kind == casefile.Assigned
-	return changesOfficer && e.Actor == holder.Officer && e.Holder.Officer != holder.Officer
+	changesOfficer := e.Kind == journal.Released || e.Kind == journal.Assigned
+	return changesOfficer && e.Actor == assignee.Officer && e.Assignee.Officer != assignee.Officer
 }
 
 // gapStay returns a period in which a unit kept a case off the record. No time is allowed for that.
 func gapStay(from, to time.Time, unit string) stay {
-	return stay{from: from, to: to, step: step{kind: gap, began: from}, holder: casefile.Holder{Unit: unit}}
+	return stay{from: from, to: to, step: step{kind: gap, began: from}, assignee: journal.Assignee{Unit: unit}}
 }
 
 // stayFrom returns the stay in which p.file stands, and whether any office or outside body owes work in it.
@@ -111,18 +112,18 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 	switch file.Wait {
 	case procedure.WaitsForChild:
 		next.step.kind = waitForRequests
-		next.step.began = file.Visit.Started
+		next.step.began = file.StepTimer.Started
 	case procedure.WaitsForAgency:
 		next.step.kind = waitForAgency
-		next.step.began = file.Visit.Started
+		next.step.began = file.StepTimer.Started
 	case "":
-		next.holder = file.Holder
+		next.assignee = file.Assignee
 		if next.limit != noLimit { // a return is given only what is left, but the stays add up against the whole
-			next.limit += time.Duration(file.Visit.Balance.Spent()) * time.Minute
+			next.limit += time.Duration(file.StepTimer.Balance.Spent()) * time.Minute
 		}
 		// An officer who alone can do the work answers for the case even without having claimed it.
 		if eligible := file.EligibleOfficers(p.timeline.At(at)); len(eligible) == 1 {
-			next.holder.Officer = cmp.Or(file.Holder.Officer, eligible[0])
+			next.assignee.Officer = cmp.Or(file.Assignee.Officer, eligible[0])
 		}
 		// All states without a time of their own count as one step, because they share the rest of the total.
 		if p.getsRest(file.State) {
@@ -147,7 +148,7 @@ func (p *process) getsRest(name string) bool {
 // limitOfVisit returns the working time that the visit of p.file has. It is at least the
 // published time of the step, or noLimit if the visit has no due date or the awaited documents have been supplied.
 func (p *process) limitOfVisit() time.Duration {
-	visit := &p.file.Visit
+	visit := &p.file.StepTimer
 	if visit.Due.IsZero() || p.file.Supplied {
 		return noLimit
 	}
@@ -165,7 +166,7 @@ func (p *process) staysUntil(end time.Time) (stays []stay) {
 
 	for _, s := range p.stays {
 		if s.from.Before(end) {
-			s.to = calendar.Sooner(s.to, end)
+			s.to = calendar.Earliest(s.to, end)
 			stays = append(stays, s)
 		}
 	}
@@ -174,7 +175,7 @@ func (p *process) staysUntil(end time.Time) (stays []stay) {
 
 // replaced returns the voided case from whose receipt this one counts, or nil.
 func (p *process) replaced() *process {
-	if p.file.Predecessor.Receipt.IsZero() {
+	if p.file.Predecessor.ReceivedAt.IsZero() {
 		return nil
 	}
 	return p.city.findProcess(p.file.Follows)
@@ -193,7 +194,7 @@ func (c *City) findProcess(id string) *process {
 func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
 	sum := cal.Between(from, to)
 	for _, pause := range pauses {
-		sum -= cal.Between(calendar.Later(pause.From, from), calendar.Sooner(pause.To, to))
+		sum -= cal.Between(calendar.Later(pause.From, from), calendar.Earliest(pause.To, to))
 	}
 	return sum
 }

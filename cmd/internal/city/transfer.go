@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -14,8 +14,8 @@ import (
 // A man asks for a copy of his birth record. Each commune says that another keeps the book, and by the evening he is
 // back where he began.
 var (
-	errandOpening = storyMove{1, 8, 30, "", map[string]any{"requester": errandApplicant, "event": "birth"}}
-	errandMoves   = []storyMove{
+	errandOpening     = storyTransition{1, 8, 30, "", map[string]any{"requester": errandApplicant, "event": "birth"}}
+	errandTransitions = []storyTransition{
 		{1, 10, 15, engine.Transfer, transferTo("xa-ben-do", "Nơi đăng ký khai sinh trước đây thuộc xã Bến Đò")},
 		{1, 14, 5, engine.Transfer, transferTo("xa-dong-lua", "Sổ hộ tịch cũ đã bàn giao cho xã Đồng Lúa")},
 		{1, 16, 20, engine.Transfer, transferTo(errandHome, "Đề nghị nơi công dân cư trú giải quyết")},
@@ -39,7 +39,7 @@ func (c *City) scheduleErrand() {
 		return
 	}
 	home := site{c.findDistrict(errandHome), c.models[errandProcedure]}
-	current := casefile.CaseRef{District: errandHome}
+	current := journal.CaseRef{District: errandHome}
 
 	c.rng = newRand(c.Seed, math.MaxUint64-2) // a stream of its own, so that the other cases stay as they are
 	c.schedule(errandOpening.timeIn(home.district), func() {
@@ -52,15 +52,15 @@ func (c *City) scheduleErrand() {
 		current.Case = result.Case
 		c.err = err
 	})
-	for _, move := range errandMoves {
-		c.schedule(move.timeIn(home.district), func() { current, c.err = c.transfer(current, move) })
+	for _, transition := range errandTransitions {
+		c.schedule(transition.timeIn(home.district), func() { current, c.err = c.transfer(current, transition) })
 	}
 }
 
 // transfer makes a scripted transfer, and returns the successor once it is opened.
-func (c *City) transfer(from casefile.CaseRef, move storyMove) (casefile.CaseRef, error) {
+func (c *City) transfer(from journal.CaseRef, transition storyTransition) (journal.CaseRef, error) {
 	at := site{c.findDistrict(from.District), c.models[errandProcedure]}
-	cmd := engine.Command{Event: move.event, Actor: at.receptionists()[0], At: c.now, Input: move.values}
+	cmd := engine.Command{Event: transition.event, Actor: at.receptionists()[0], At: c.now, Input: transition.values}
 	result, err := at.client.Do(c.ctx, from.Case, cmd)
 	if err != nil {
 		return from, err

@@ -74,7 +74,7 @@ func (a *App) backup(
 		return backup.Result{}, err
 	}
 
-	bar := a.Progress(-1, a.Say("Backing up"))
+	bar := a.Progress(-1, a.Tr("Backing up"))
 	defer bar.Done()
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 

@@ -123,7 +123,7 @@ func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtua
 
 	if a.Unsafe {
 		for _, setting := range st.Refused() {
-			fmt.Fprintf(a.Err, "%s: %s: %s\n", a.Name, a.Say("UNSAFE"), setting.Text().In(a.Lang))
+			fmt.Fprintf(a.Err, "%s: %s: %s\n", a.Name, a.Tr("UNSAFE"), setting.Text().In(a.Lang))
 		}
 	}
 	return st, nil

@@ -113,7 +113,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 
 func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
 	if len(line) > maxLine {
-		return map[string]string{"error": a.Say("the line is too long")}
+		return map[string]string{"error": a.Tr("the line is too long")}
 	}
 	doc, err := answer(line)
 	if err != nil {
@@ -192,9 +192,9 @@ func WriteFile(name string, write func(io.Writer) error) error {
 
 // The ways in which the files begin that [checkOverwritable] protects.
 var (
-	databaseStart = regexp.MustCompile(`^SQLite format 3\x00`)
-	sealStart     = regexp.MustCompile(`^motcua/\S+\r?\n\d+\r?\n`)
-	proofStart    = regexp.MustCompile(`^\x{feff}?\{\s*"format":\s*"(motcua-proof-\d+)"`)
+	databaseStart   = regexp.MustCompile(`^SQLite format 3\x00`)
+	checkpointStart = regexp.MustCompile(`^motcua/\S+\r?\n\d+\r?\n`)
+	proofStart      = regexp.MustCompile(`^\x{feff}?\{\s*"format":\s*"(motcua-proof-\d+)"`)
 )
 
 // checkOverwritable refuses a file that this program could not make again: a SQLite database or backup of any release,
@@ -207,7 +207,7 @@ func checkOverwritable(name string) error {
 	switch {
 	case databaseStart.Match(start):
 		return BadInput("%q is a database or a backup, so it was not overwritten; choose another name", name)
-	case sealStart.Match(start):
+	case checkpointStart.Match(start):
 		return BadInput("%q is a seal, so it was not overwritten; choose another name", name)
 	case proof != nil && string(proof[1]) != auditview.ProofFormat:
 		return BadInput("%q is a proof from another release of motcua, so it was not overwritten; choose another name with --out", name)

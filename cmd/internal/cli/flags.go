@@ -29,7 +29,7 @@ func (a *App) Flags(c *cobra.Command) Flags { return Flags{app: a, verb: c, set:
 // command with headings lists its flags in the order of their declaration instead of alphabetically.
 func (f Flags) Under(heading i18n.Msg) Flags {
 	f.set.SortFlags = false
-	f.heading = f.app.Say(heading)
+	f.heading = f.app.Tr(heading)
 	return f
 }
 
@@ -69,7 +69,7 @@ const placeholderAnnotation = "placeholder"
 // **string, stays nil unless the flag is given.
 func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Flag {
 	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
-	usage := f.app.Say(msg, args...)
+	usage := f.app.Tr(msg, args...)
 
 	switch target := value.(type) {
 	case *bool:

@@ -17,7 +17,7 @@ import (
 // localiseHelp replaces cobra's English layout of the help, for root and the commands below it, with one in the user's
 // language. It also translates the descriptions of cobra's own commands.
 func (a *App) localiseHelp(root *cobra.Command) {
-	root.PersistentFlags().BoolP("help", "h", false, a.Say("Show help for the command"))
+	root.PersistentFlags().BoolP("help", "h", false, a.Tr("Show help for the command"))
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
 		_, err := fmt.Fprint(cmd.OutOrStderr(), a.usage(cmd))
 		return err
@@ -38,13 +38,13 @@ func (a *App) localiseHelp(root *cobra.Command) {
 		case "help":
 			cmd.Use = "help [COMMAND]"
 			cmd.Long = ""
-			cmd.Short = a.Say("Show help for a command")
+			cmd.Short = a.Tr("Show help for a command")
 		case "completion":
 			cmd.Long = ""
-			cmd.Short = a.Say("Generate a completion script for bash, zsh, fish or PowerShell")
+			cmd.Short = a.Tr("Generate a completion script for bash, zsh, fish or PowerShell")
 			for _, shell := range cmd.Commands() {
-				shell.Short = a.Say("Generate the completion script for ") + shell.Name()
-				shell.Long = a.Say("Print the completion script for %s. Load it from the shell's start-up file.", shell.Name())
+				shell.Short = a.Tr("Generate the completion script for ") + shell.Name()
+				shell.Long = a.Tr("Print the completion script for %s. Load it from the shell's start-up file.", shell.Name())
 			}
 		}
 	}
@@ -53,20 +53,20 @@ func (a *App) localiseHelp(root *cobra.Command) {
 // usage returns the part of a command's help that follows its description.
 func (a *App) usage(cmd *cobra.Command) string {
 	out := render.NewPrinter(a.Lang)
-	out.Line("%s", out.Say("Usage:"))
+	out.Line("%s", out.Tr("Usage:"))
 	if cmd.Runnable() { // cobra's "completion" is not, because it only holds commands
 		line := translatePlaceholders(cmd.UseLine()).In(a.Lang)
 		if cmd.HasAvailableFlags() { // cobra usually appends the English word, which is replaced
-			line = strings.TrimSuffix(line, "[flags]") + out.Say("[flags]")
+			line = strings.TrimSuffix(line, "[flags]") + out.Tr("[flags]")
 		}
 		out.Line("  %s", line)
 	}
 	if cmd.HasAvailableSubCommands() {
-		out.Line("  %s %s", cmd.CommandPath(), out.Say("[command]"))
+		out.Line("  %s %s", cmd.CommandPath(), out.Tr("[command]"))
 	}
 
 	if cmd.HasExample() {
-		out.Line("\n%s\n%s", out.Say("Examples:"), cmd.Example)
+		out.Line("\n%s\n%s", out.Tr("Examples:"), cmd.Example)
 	}
 
 	if cmd.HasAvailableSubCommands() {
@@ -79,20 +79,20 @@ func (a *App) usage(cmd *cobra.Command) string {
 		}
 	}
 
-	printFlags(out, out.Say("Flags:"), cmd.LocalFlags())
-	printFlags(out, out.Say("Global flags:"), cmd.InheritedFlags())
+	printFlags(out, out.Tr("Flags:"), cmd.LocalFlags())
+	printFlags(out, out.Tr("Global flags:"), cmd.InheritedFlags())
 
 	if cmd.HasAvailableSubCommands() {
-		out.Line("\n%s", out.Say("Use \"%s [command] --help\" for more information about a command.", cmd.CommandPath()))
+		out.Line("\n%s", out.Tr("Use \"%s [command] --help\" for more information about a command.", cmd.CommandPath()))
 	}
 	return out.String()
 }
 
 // printSubcommands lists the commands below cmd by section. Those that belong to no section come last.
 func printSubcommands(out *render.Printer, cmd *cobra.Command) {
-	rest := &cobra.Group{Title: out.Say("Commands")}
+	rest := &cobra.Group{Title: out.Tr("Commands")}
 	if len(cmd.Groups()) > 0 {
-		rest.Title = out.Say("Other commands")
+		rest.Title = out.Tr("Other commands")
 	}
 
 	for _, section := range append(cmd.Groups(), rest) {
@@ -143,7 +143,6 @@ func DescribeFlag(f *pflag.Flag, lang i18n.Lang) string {
 var placeholders = map[string]i18n.Msg{
 	"ADDRESS":   "placeholder::ADDRESS",
 	"AMOUNT":    "placeholder::AMOUNT",
-	"BASE":      "placeholder::BASE",
 	"CASE":      "placeholder::CASE",
 	"CODE":      "placeholder::CODE",
 	"COLUMN":    "placeholder::COLUMN",
@@ -156,6 +155,7 @@ var placeholders = map[string]i18n.Msg{
 	"DOCUMENT":  "placeholder::DOCUMENT",
 	"DURATION":  "placeholder::DURATION",
 	"ENTRY":     "placeholder::ENTRY",
+	"ETAG":      "placeholder::ETAG",
 	"EVENT":     "placeholder::EVENT",
 	"FIELD":     "placeholder::FIELD",
 	"FILE":      "placeholder::FILE",

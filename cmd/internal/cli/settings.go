@@ -44,7 +44,7 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 	}
 
 	var all []Setting
-	var faults []i18n.Text
+	var diags []i18n.Text
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 		// These are not settings: --config names the file itself, and a hidden flag is not offered to users.
 		if flag.Name == "help" || flag.Name == "config" || flag.Hidden {
@@ -57,13 +57,13 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 		if value != "" {
 			// The library's error is dropped, because it quotes the value, which may be a secret.
 			if err := cmd.Flags().Set(flag.Name, value); err != nil {
-				faults = append(faults, i18n.T("%v: invalid value for %s", source, flag.Name))
+				diags = append(diags, i18n.T("%v: invalid value for %s", source, flag.Name))
 			}
 		}
 		all = append(all, Setting{Name: flag.Name, Value: printableValue(flag), Source: source})
 	})
 	for _, name := range slices.Sorted(maps.Keys(inFile)) {
-		faults = append(faults, unknownSetting(file, name, all))
+		diags = append(diags, unknownSetting(file, name, all))
 	}
 
 	// A faulty address of attachments may hold a key, so the settings must not be printed.
@@ -71,9 +71,9 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 		return nil, err
 	}
 
-	faults = append(faults, check()...)
-	if len(faults) > 0 {
-		return all, &ExitError{Status: StatusBadInput, Message: i18n.Join(faults, "\n  ")}
+	diags = append(diags, check()...)
+	if len(diags) > 0 {
+		return all, &ExitError{Status: StatusBadInput, Message: i18n.Join(diags, "\n  ")}
 	}
 	return all, nil
 }
@@ -157,7 +157,7 @@ func (a *App) PrintSettings(w io.Writer, all []Setting) {
 		valueWidth = max(valueWidth, len(s.Value))
 	}
 
-	fmt.Fprintln(w, a.Say("Settings that were given, and their sources:"))
+	fmt.Fprintln(w, a.Tr("Settings that were given, and their sources:"))
 	for _, s := range given {
 		fmt.Fprintf(w, "  %-*s  %-*s  %s\n", nameWidth, s.Name, valueWidth, s.Value, s.Source.In(a.Lang))
 	}

@@ -240,7 +240,7 @@ type AnalysisOptions struct {
 	// Finding, if set, is called with what the Indicators find in each case, ordered by rule
 	// of Units, then by when it became true. It requires a Calendar.
 	Finding    func(Finding) error
-	Indicators *finding.Framework
+	Indicators *finding.IndicatorSet
 }
 
 // AttributeRule returns the rule that takes the unit from one attribute as it is.

@@ -22,7 +22,7 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logs, err := report.Framework("logs")
+	logs, err := report.IndicatorSet("logs")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func TestCitedEventsAloneShowTheFinding(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, least := range map[string]int{"logs": 2, "standard": 1} { // of the standard indicators, a log can show only idle
-		framework, err := report.Framework(name)
+		indicatorSet, err := report.IndicatorSet(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +74,7 @@ func TestCitedEventsAloneShowTheFinding(t *testing.T) {
 			o := nOptions{missing: word("skip", "break", "own").Draw(t, "missing"), byFile: true, units: []string{"u"}}
 			find := func(events []eventlog.Event) (found []eventlog.Finding) {
 				opts := o.options(nil)
-				opts.Calendar, opts.Indicators = cal, framework
+				opts.Calendar, opts.Indicators = cal, indicatorSet
 				opts.Finding = func(f eventlog.Finding) error { found = append(found, f); return nil }
 				if err := eventlog.NewAnalysis(opts).Add(&eventlog.Trace{Events: events}); err != nil {
 					t.Fatal(err)

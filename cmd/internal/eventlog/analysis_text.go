@@ -37,13 +37,13 @@ func (p AnalysisPage) Text(lang i18n.Lang) string {
 	out.repetition()
 
 	for _, units := range p.Units {
-		out.perspective(out.Say("Units"), units)
+		out.perspective(out.Tr("Units"), units)
 	}
 	for _, actors := range p.Actors {
-		out.perspective(out.Say("People"), actors)
+		out.perspective(out.Tr("People"), actors)
 	}
 	if len(p.Units) == 0 { // Analyse drops the default perspective if the log lacks its attribute
-		out.Line("\n%s", out.Say("The log has no org:group; use --unit KEY to see how cases move between units."))
+		out.Line("\n%s", out.Tr("The log has no org:group; use --unit KEY to see how cases move between units."))
 	}
 
 	for _, detail := range p.Details {
@@ -55,16 +55,16 @@ func (p AnalysisPage) Text(lang i18n.Lang) string {
 // log prints the size of the log and how long its cases took.
 func (t *figuresPrinter) log() {
 	figures := t.Figures
-	t.Line("%s: %s, %s", figures.Log, t.Printer.Cases(figures.Cases), t.Say("%d {event|events}", figures.Events))
+	t.Line("%s: %s, %s", figures.Log, t.Printer.Cases(figures.Cases), t.Tr("%d {event|events}", figures.Events))
 	t.caveats()
 
 	t.Line("")
-	t.summary(t.Say("First to last event, days"), figures.Duration, 1)
-	t.summary(t.Say("Longest wait in a case, days"), figures.Idle, 1)
+	t.summary(t.Tr("First to last event, days"), figures.Duration, 1)
+	t.summary(t.Tr("Longest wait in a case, days"), figures.Idle, 1)
 	if due := figures.Due; due != nil {
 		lateShare := t.Percent(int64(due.Late), int64(due.Cases))
-		t.Line("%s (%s): %s %s %d (%s)", t.Say("Late"),
-			due.Attribute, t.Printer.Cases(due.Cases), t.Say("with a due date, late:"), due.Late, lateShare)
+		t.Line("%s (%s): %s %s %d (%s)", t.Tr("Late"),
+			due.Attribute, t.Printer.Cases(due.Cases), t.Tr("with a due date, late:"), due.Late, lateShare)
 	}
 }
 
@@ -73,17 +73,17 @@ func (t *figuresPrinter) caveats() {
 	figures := t.Figures
 	note := func(n int, msg i18n.Msg, args ...any) {
 		if n > 0 {
-			t.Line("  %s: %d", t.Say(msg, args...), n)
+			t.Line("  %s: %d", t.Tr(msg, args...), n)
 		}
 	}
 
 	note(figures.EmptyCases, "cases without events")
 	note(figures.Untimed, "events without a time")
 	if figures.Dates != "" { // "" is the standard yyyy-mm-dd; any other order may be a wrong guess
-		t.Line("  %s %s; %s", t.Say("dates are read as"), figures.Dates, t.Say("change this with --time-format"))
+		t.Line("  %s %s; %s", t.Tr("dates are read as"), figures.Dates, t.Tr("change this with --time-format"))
 	}
 	if figures.Times.Local { // some time had no offset, so its zone was assumed
-		t.Line("  %s", t.Say("times without an offset are read in the calendar's zone, %s (change this with --calendar, or offset in --map)", t.Assumed))
+		t.Line("  %s", t.Tr("times without an offset are read in the calendar's zone, %s (change this with --calendar, or offset in --map)", t.Assumed))
 	}
 
 	note(figures.Orphans, "events outside any case, not counted")
@@ -91,31 +91,31 @@ func (t *figuresPrinter) caveats() {
 	note(figures.OutsideCalendar, "events outside the calendar's years, with unknown working time (choose another --calendar)")
 
 	if figures.Ties > 0 {
-		t.Line("  %s: %d (%s); %s", t.Say("events with the same time as the previous one"), figures.Ties,
-			t.Printer.Cases(figures.CasesWithTies), t.Say("only the file shows their order"))
+		t.Line("  %s: %d (%s); %s", t.Tr("events with the same time as the previous one"), figures.Ties,
+			t.Printer.Cases(figures.CasesWithTies), t.Tr("only the file shows their order"))
 	}
 	if figures.OutOfOrder > 0 {
-		order := t.Say("sorted by time")
+		order := t.Tr("sorted by time")
 		switch {
 		case t.FileOrder:
-			order = t.Say("kept in file order")
+			order = t.Tr("kept in file order")
 		case figures.IsNewestFirst:
-			order = t.Say("the file lists the newest event first, so it is read backwards")
+			order = t.Tr("the file lists the newest event first, so it is read backwards")
 		}
-		t.Line("  %s: %d; %s", t.Say("cases not in time order in the file"), figures.OutOfOrder, order)
+		t.Line("  %s: %d; %s", t.Tr("cases not in time order in the file"), figures.OutOfOrder, order)
 	}
 }
 
 // summary prints a sample with its values divided by per.
 func (t *figuresPrinter) summary(name string, s SampleSummary, per float64) {
 	if s.N == 0 {
-		t.Line("%s: %s", name, t.Say("nothing to measure"))
+		t.Line("%s: %s", name, t.Tr("nothing to measure"))
 		return
 	}
 	v := func(f Decimal) string { return t.number(float64(f) / per) }
 	t.Line("%s: %s %s · %s %s · 90%% ≤ %s · 99%% ≤ %s · %s %s · %s %s (n=%d)", name,
-		t.Say("median"), v(s.P50), t.Say("middle half"), v(s.P25)+"–"+v(s.P75), v(s.P90), v(s.P99),
-		t.Say("longest"), v(s.Max), t.Say("mean"), v(s.Mean), s.N)
+		t.Tr("median"), v(s.P50), t.Tr("middle half"), v(s.P25)+"–"+v(s.P75), v(s.P90), v(s.P99),
+		t.Tr("longest"), v(s.Max), t.Tr("mean"), v(s.Mean), s.N)
 }
 
 // number formats with two decimals, or with none from 100 up.
@@ -124,12 +124,12 @@ func (t *figuresPrinter) number(f float64) string {
 	if f >= 100 || f <= -100 {
 		s = fmt.Sprintf("%.0f", f)
 	}
-	return strings.Replace(s, ".", t.Say("number::."), 1)
+	return strings.Replace(s, ".", t.Tr("number::."), 1)
 }
 
 func (t *figuresPrinter) repetition() {
 	f := t.Figures
-	t.Line("%s: %s (%s)", t.Say("Repeated activities"),
+	t.Line("%s: %s (%s)", t.Tr("Repeated activities"),
 		t.Printer.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
 	loops := map[string]int{}
 	for _, x := range f.ImmediateSelfLoop {
@@ -137,7 +137,7 @@ func (t *figuresPrinter) repetition() {
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
 		t.Line("  %6d  %s%s", x.Cases, x.Activity,
-			textIf(loops[x.Activity] > 0, t.Say(" (%d back to back)", loops[x.Activity])))
+			textIf(loops[x.Activity] > 0, t.Tr(" (%d back to back)", loops[x.Activity])))
 	})
 }
 
@@ -153,7 +153,7 @@ func textIf(holds bool, text string) string {
 func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
 	for i, item := range list {
 		if i == t.Top {
-			t.Line("%s", t.Say("          … %d more; --top N shows more", len(list)-i))
+			t.Line("%s", t.Tr("          … %d more; --top N shows more", len(list)-i))
 			return
 		}
 		printItem(item)
@@ -173,45 +173,45 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 	t.Line("\n%s: %s — %d", heading, stats.Name, stats.Units)
 	if stats.Missing > 0 {
 		policy := map[MissingPolicy]string{
-			SkipMissing:    t.Say("skipped"),
-			BreakAtMissing: t.Say("treated as a break in the sequence"),
-			MissingAsUnit:  t.Say("counted as a separate unit"),
+			SkipMissing:    t.Tr("skipped"),
+			BreakAtMissing: t.Tr("treated as a break in the sequence"),
+			MissingAsUnit:  t.Tr("counted as a separate unit"),
 		}[t.Missing]
 		share := t.Percent(int64(stats.Missing), int64(stats.Missing+stats.WithUnit))
-		t.Line("  %s: %d (%s), %s", t.Say("events without a unit"), stats.Missing, share, policy)
+		t.Line("  %s: %d (%s), %s", t.Tr("events without a unit"), stats.Missing, share, policy)
 	}
 
 	// Without any handover, MaxHandoversCase is merely the first case, which is not worth naming.
-	t.Line("  %s: %d, %s %d %s", t.Say("Handovers"), stats.Handovers, t.Say("at most"), stats.MaxHandovers,
-		textIf(stats.MaxHandovers > 0, t.Say("(case ")+stats.MaxHandoversCase+")"))
-	t.histogram(t.Say("handovers per case"), stats.PerCase)
+	t.Line("  %s: %d, %s %d %s", t.Tr("Handovers"), stats.Handovers, t.Tr("at most"), stats.MaxHandovers,
+		textIf(stats.MaxHandovers > 0, t.Tr("(case ")+stats.MaxHandoversCase+")"))
+	t.histogram(t.Tr("handovers per case"), stats.PerCase)
 
-	t.Line("  %s: %s, %s", t.Say("Returned to a unit that held it before"), casesWithShare(stats.Returning),
-		t.Say("%d {time|times}", stats.Returns))
-	t.Line("  %s: %s, %s, %d %s", t.Say("Ping-pong (A-B-A)"), casesWithShare(stats.PingPongCases),
-		t.Say("%d {time|times}", stats.Windows), stats.Disjoint, t.Say("without overlap"))
+	t.Line("  %s: %s, %s", t.Tr("Returned to a unit that held it before"), casesWithShare(stats.Returning),
+		t.Tr("%d {time|times}", stats.Returns))
+	t.Line("  %s: %s, %s, %d %s", t.Tr("Ping-pong (A-B-A)"), casesWithShare(stats.PingPongCases),
+		t.Tr("%d {time|times}", stats.Windows), stats.Disjoint, t.Tr("without overlap"))
 	printTop(t, stats.PingPongPairs, func(pair PingPongPair) {
 		t.Line("  %6d  %s ⇄ %s", pair.Count, t.name(pair.A), t.name(pair.B))
 	})
-	t.histogram(t.Say("longest A,B,A,B run per case, in visits"), stats.Longest)
+	t.histogram(t.Tr("longest A,B,A,B run per case, in visits"), stats.Longest)
 
-	t.Line("  %s: %d", t.Say("Directed handover pairs"), len(stats.Pairs))
+	t.Line("  %s: %d", t.Tr("Directed handover pairs"), len(stats.Pairs))
 	printTop(t, stats.Pairs, func(pair HandoverPair) {
 		share := t.Percent(int64(pair.Count), int64(stats.Handovers))
 		t.Line("  %6d %7s  %s → %s", pair.Count, share, t.name(pair.From), t.name(pair.To))
 	})
 
 	const secondsPerHour = 3600
-	t.summary("  "+t.Say("Time held before handover, hours"), stats.Holding, secondsPerHour)
+	t.summary("  "+t.Tr("Time held before handover, hours"), stats.Holding, secondsPerHour)
 	if stats.Working != nil { // nil if the analysis had no calendar
-		t.summary("  "+t.Say("… in working time, hours"), *stats.Working, secondsPerHour)
+		t.summary("  "+t.Tr("… in working time, hours"), *stats.Working, secondsPerHour)
 	}
 }
 
 // name returns the display name of a unit, which for the empty unit is "(none)".
 func (t *figuresPrinter) name(unit string) string {
 	if unit == "" {
-		return t.Say("(none)")
+		return t.Tr("(none)")
 	}
 	return unit
 }
@@ -261,7 +261,7 @@ func (t *figuresPrinter) histogram(title string, counts Histogram) {
 
 // detail prints the events and visits of one case.
 func (t *figuresPrinter) detail(c CaseDetail) {
-	t.Line("\n%s %s", t.Say("label::Case"), c.Case)
+	t.Line("\n%s %s", t.Tr("label::Case"), c.Case)
 	for _, e := range c.Events {
 		t.Line("  %4d  %-27s %s", e.Event, t.instant(e.At), e.Activity)
 	}
@@ -270,14 +270,14 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 		for _, v := range c.Visits[name] {
 			held := ""
 			if v.Holding != nil { // nil unless a handover ended the visit and both times are known
-				held = t.number(float64(*v.Holding)/3600) + t.Say(" h")
+				held = t.number(float64(*v.Holding)/3600) + t.Tr(" h")
 			}
 			mark := ""
 			switch {
 			case v.PingPong: // a return too, but the more specific mark says more
-				mark = t.Say("  ← ping-pong (A-B-A)")
+				mark = t.Tr("  ← ping-pong (A-B-A)")
 			case v.Distance > 0: // the unit has held the case before
-				mark = t.Say("  ← back after ") + fmt.Sprint(v.Distance) + t.Say(" visits")
+				mark = t.Tr("  ← back after ") + fmt.Sprint(v.Distance) + t.Tr(" visits")
 			}
 			t.Line("  %4d  %-27s %12s  %s%s", v.Event, t.instant(v.At), held, t.name(v.Unit), mark)
 		}
@@ -288,7 +288,7 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 func (t *figuresPrinter) instant(text string) string {
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil { // the text is empty for an event without a time
-		return t.Say("(no time)")
+		return t.Tr("(no time)")
 	}
 	return t.Assumed.Local(at).Format(time.RFC3339)
 }

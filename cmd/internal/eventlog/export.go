@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -120,7 +121,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 
 	current := &casefile.Case{ID: row.Case.String(), District: row.District}
 	var titles map[string]i18n.Text
-	var holder casefile.Holder
+	var assignee journal.Assignee
 	for rec, err := range j.Store.Journal(ctx, row.District, row.Case, 0) {
 		if err != nil {
 			return nil, readError(err)
@@ -129,7 +130,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 			break
 		}
 
-		_, entry, err := casefile.DecodeEntry(rec.Bytes)
+		_, entry, err := journal.DecodeEntry(rec.Bytes)
 		if err != nil {
 			// DecodeEntry sees only the bytes, so the case and the entry are named here. An error of Apply names both.
 			why := i18n.T("it cannot be read: %v", err)
@@ -146,10 +147,10 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 				return nil, err
 			}
 		}
-		if !entry.Holder.IsZero() {
-			holder = entry.Holder // an ended case stays with its last holder
+		if !entry.Assignee.IsZero() {
+			assignee = entry.Assignee // an ended case stays with its last holder
 		}
-		attrs := j.eventAttributes(&entry, current, holder, titles)
+		attrs := j.eventAttributes(&entry, current, assignee, titles)
 		trace.Events = append(trace.Events, Event{Seq: len(trace.Events), Attrs: attrs})
 	}
 
@@ -173,8 +174,8 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 
 	// A declared move may have the name of a built-in event. The procedure's title then wins, because it is set later.
 	titles := map[string]i18n.Text{}
-	for _, event := range casefile.BuiltinEvents() {
-		titles[event] = casefile.BuiltinTitle(event)
+	for _, event := range journal.BuiltinEvents() {
+		titles[event] = journal.BuiltinTitle(event)
 	}
 	for _, event := range machine.Events {
 		titles[event.Name] = event.Title
@@ -233,9 +234,9 @@ var motcuaExtension = extension{Name: "motcua", Prefix: "motcua", URI: "https://
 
 // exportObjects are the event attributes that name objects in OCEL.
 var exportObjects = []objectKey{
-	{Key: "org:group", Type: "unit", Qualifier: "holder"},
+	{Key: "org:group", Type: "unit", Qualifier: "assignee"},
 	{Key: "org:resource", Type: "officer", Qualifier: "actor"},
-	{Key: "motcua:holder", Type: "officer", Qualifier: "holder"},
+	{Key: "motcua:assignee", Type: "officer", Qualifier: "assignee"},
 }
 
 // traceAttributes appends the attributes of a case, without its field values.
@@ -251,7 +252,7 @@ func traceAttributes(attrs []Attribute, c *casefile.Case) []Attribute {
 
 // eventAttributes returns the attributes of an entry, given the case after the entry and its holder.
 func (j *Export) eventAttributes(
-	entry *casefile.Entry, after *casefile.Case, holder casefile.Holder, titles map[string]i18n.Text,
+	entry *journal.Entry, after *casefile.Case, assignee journal.Assignee, titles map[string]i18n.Text,
 ) []Attribute {
 	district := after.District
 	attrs := make([]Attribute, 0, 14)
@@ -259,10 +260,10 @@ func (j *Export) eventAttributes(
 	attrs = appendString(attrs, "lifecycle:transition", lifecycleTransitions[entry.Kind])
 	attrs = appendDate(attrs, "time:timestamp", entry.At)
 
-	attrs = appendString(attrs, "org:group", qualify(district, holder.Party()))
-	attrs = appendString(attrs, "org:role", holder.Role)
+	attrs = appendString(attrs, "org:group", qualify(district, assignee.Party()))
+	attrs = appendString(attrs, "org:role", assignee.Role)
 	attrs = appendActorAttributes(attrs, entry, district)
-	attrs = appendString(attrs, "motcua:holder", qualify(district, holder.Officer))
+	attrs = appendString(attrs, "motcua:assignee", qualify(district, assignee.Officer))
 
 	attrs = appendString(attrs, "motcua:kind", string(entry.Kind))
 	attrs = appendString(attrs, "motcua:event", entry.Event)
@@ -276,20 +277,20 @@ func (j *Export) eventAttributes(
 	if suppliedAt := entry.StatedSupply(); !suppliedAt.IsZero() {
 		attrs = appendDate(attrs, "motcua:stated", suppliedAt)
 	}
-	if after.Visit.Active { // an ended case has no visit, and so no limit of a step left to meet
-		attrs = appendDate(attrs, "motcua:due", after.Visit.Due)
+	if after.StepTimer.Active { // an ended case has no visit, and so no limit of a step left to meet
+		attrs = appendDate(attrs, "motcua:due", after.StepTimer.Due)
 	}
 	return attrs
 }
 
 // appendActorAttributes appends who made an entry in a case of the district, through which channel, and for whom.
 // Only an officer is an org:resource.
-func appendActorAttributes(attrs []Attribute, entry *casefile.Entry, district string) []Attribute {
+func appendActorAttributes(attrs []Attribute, entry *journal.Entry, district string) []Attribute {
 	by := "officer"
 	switch entry.Actor {
-	case casefile.Engine: // its id is "", which appendString would leave out
+	case journal.Engine: // its id is "", which appendString would leave out
 		by = "engine"
-	case casefile.Applicant, casefile.Parent, casefile.Program:
+	case journal.Applicant, journal.Parent, journal.Program:
 		by = entry.Actor
 	default:
 		// An officer of another district, such as one at a receiving desk, is recorded as "district:id".
@@ -305,7 +306,7 @@ func appendActorAttributes(attrs []Attribute, entry *casefile.Entry, district st
 	attrs = appendString(attrs, "motcua:service", entry.Service)
 
 	onBehalfOf := entry.For
-	if onBehalfOf != casefile.Applicant { // the applicant is not an officer of a district
+	if onBehalfOf != journal.Applicant { // the applicant is not an officer of a district
 		onBehalfOf = qualify(district, onBehalfOf)
 	}
 	return appendString(attrs, "motcua:for", onBehalfOf)
@@ -338,42 +339,42 @@ func appendDate(attrs []Attribute, key string, when time.Time) []Attribute {
 
 // lifecycleTransitions maps entry kinds to the transitions of the standard lifecycle
 // model. Entries that the engine writes by itself have none.
-var lifecycleTransitions = map[casefile.Kind]string{
-	casefile.Opened:     "complete",
-	casefile.Moved:      "complete",
-	casefile.Stayed:     "complete",
-	casefile.Noted:      "complete",
-	casefile.Claimed:    "assign",
-	casefile.Assigned:   "assign",
-	casefile.Forwarded:  "reassign",
-	casefile.Released:   "withdraw",
-	casefile.HandedBack: "complete",
-	casefile.Erased:     "complete",
-	casefile.Answered:   "complete",
-	casefile.TakenBack:  "complete",
-	casefile.Suspended:  "suspend",
-	casefile.Resumed:    "resume",
+var lifecycleTransitions = map[journal.Kind]string{
+	journal.Opened:     "complete",
+	journal.Moved:      "complete",
+	journal.Stayed:     "complete",
+	journal.Noted:      "complete",
+	journal.Claimed:    "assign",
+	journal.Assigned:   "assign",
+	journal.Forwarded:  "reassign",
+	journal.Released:   "withdraw",
+	journal.HandedBack: "complete",
+	journal.Erased:     "complete",
+	journal.Answered:   "complete",
+	journal.TakenBack:  "complete",
+	journal.Suspended:  "suspend",
+	journal.Resumed:    "resume",
 
-	casefile.CorrectionRequested: "schedule",
-	casefile.CorrectionDeclined:  "withdraw",
-	casefile.Corrected:           "complete",
-	casefile.Transferred:         "complete",
-	casefile.Voided:              "complete",
-	casefile.Reopened:            "complete",
-	casefile.ReceivedEarlier:     "complete",
-	casefile.Reminded:            "complete",
-	casefile.Asked:               "complete",
-	casefile.Explained:           "complete",
-	casefile.AnswerAccepted:      "complete",
-	casefile.AnswerReturned:      "complete",
-	casefile.Ruled:               "complete",
-	casefile.RequestChanged:      "complete",
-	casefile.Admitted:            "complete",
-	casefile.Excluded:            "complete",
+	journal.CorrectionRequested: "schedule",
+	journal.CorrectionDeclined:  "withdraw",
+	journal.Corrected:           "complete",
+	journal.Transferred:         "complete",
+	journal.Voided:              "complete",
+	journal.Reopened:            "complete",
+	journal.ReceivedEarlier:     "complete",
+	journal.Reminded:            "complete",
+	journal.Asked:               "complete",
+	journal.Explained:           "complete",
+	journal.AnswerAccepted:      "complete",
+	journal.AnswerReturned:      "complete",
+	journal.Ruled:               "complete",
+	journal.RequestChanged:      "complete",
+	journal.Admitted:            "complete",
+	journal.Excluded:            "complete",
 }
 
 // activity returns the activity name of an entry.
-func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string {
+func (j *Export) activity(e *journal.Entry, titles map[string]i18n.Text) string {
 	if e.Correction != nil { // a request and its answer are stages of one activity
 		return j.title(titles, e.Correction.Event)
 	}
@@ -385,9 +386,9 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 	}
 	what := string(e.Kind)
 	switch e.Kind {
-	case casefile.Notified:
+	case journal.Notified:
 		what = e.Event
-	case casefile.Expired, casefile.Warned:
+	case journal.Expired, journal.Warned:
 		what = string(e.Deadline.Class)
 	}
 	return j.title(systemActivities, what)
@@ -396,29 +397,29 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 // systemActivities names the entries that record no event of a procedure. The key is the
 // entry's kind or, where that says more, its deadline class or its event.
 var systemActivities = map[string]i18n.Text{
-	string(casefile.ChildEnded):      i18n.T("Child case ended"),
-	string(casefile.ChildReopened):   i18n.T("Child case reopened"),
-	casefile.EventParentReopened:     i18n.T("Parent case reopened"),
-	casefile.EventParentEnded:        i18n.T("Parent case ended"),
-	casefile.EventParentSuspended:    i18n.T("Parent case suspended"),
-	casefile.EventParentResumed:      i18n.T("Parent case resumed"),
-	casefile.EventParentExtended:     i18n.T("Extended by the parent case"),
-	casefile.EventChildNotified:      i18n.T("Child case notified"),
-	string(casefile.Supplied):        i18n.T("Documents complete"),
-	string(casefile.NotTaken):        i18n.T("Automatic move not taken"),
-	string(casefile.AdvanceWarning):  i18n.T("Due soon"),
-	string(casefile.Reminder):        i18n.T("Reminder: still overdue"),
-	string(casefile.Overdue):         i18n.T("Overdue"),
-	string(casefile.PromiseAhead):    i18n.T("Promised date is near"),
-	string(casefile.PromiseBroken):   i18n.T("Promised date missed"),
-	string(casefile.WaitOver):        i18n.T("Waiting period ended"),
-	string(casefile.TargetMissed):    i18n.T("District's limit missed"),
-	string(casefile.Flagged):         i18n.T("Flagged for review"),
-	string(casefile.Lifted):          i18n.T("Earlier record cancelled"),
-	string(casefile.RefusedByPolicy): i18n.T("Return refused"),
-	string(casefile.Reorganised):     i18n.T("Organisation changed"),
-	string(casefile.Migrated):        i18n.T("Migrated to another version"),
-	string(casefile.Recomputed):      i18n.T("Due dates recalculated"),
+	string(journal.ChildEnded):      i18n.T("Child case ended"),
+	string(journal.ChildReopened):   i18n.T("Child case reopened"),
+	journal.EventParentReopened:     i18n.T("Parent case reopened"),
+	journal.EventParentEnded:        i18n.T("Parent case ended"),
+	journal.EventParentSuspended:    i18n.T("Parent case suspended"),
+	journal.EventParentResumed:      i18n.T("Parent case resumed"),
+	journal.EventParentExtended:     i18n.T("Extended by the parent case"),
+	journal.EventChildNotified:      i18n.T("Child case notified"),
+	string(journal.Supplied):        i18n.T("Documents complete"),
+	string(journal.NotTaken):        i18n.T("Automatic move not taken"),
+	string(journal.AdvanceWarning):  i18n.T("Due soon"),
+	string(journal.Reminder):        i18n.T("Reminder: still overdue"),
+	string(journal.Overdue):         i18n.T("Overdue"),
+	string(journal.PromiseAhead):    i18n.T("Promised date is near"),
+	string(journal.PromiseBroken):   i18n.T("Promised date missed"),
+	string(journal.WaitOver):        i18n.T("Waiting period ended"),
+	string(journal.TargetMissed):    i18n.T("District's limit missed"),
+	string(journal.Flagged):         i18n.T("Flagged for review"),
+	string(journal.Retracted):       i18n.T("Earlier record cancelled"),
+	string(journal.RefusedByPolicy): i18n.T("Return refused"),
+	string(journal.Reorganised):     i18n.T("Organisation changed"),
+	string(journal.Migrated):        i18n.T("Migrated to another version"),
+	string(journal.Recomputed):      i18n.T("Due dates recalculated"),
 }
 
 // title returns the title of a name, or the name itself if it has none.

@@ -36,7 +36,7 @@ type finder struct {
 	trace               *finding.Trace
 	events              []evidence // for each history entry
 	named               int        // the position of the last event that named a unit
-	holder              string
+	assignee            string
 	found               []Finding
 	err                 error
 }
@@ -49,7 +49,7 @@ func (f *finder) begin(name, perspective string) {
 	if f != nil {
 		f.caseID = name
 		f.perspective = perspective
-		f.holder = ""
+		f.assignee = ""
 		f.found = f.found[:0]
 		f.start()
 	}
@@ -66,7 +66,7 @@ func (f *finder) restart() {
 	if f != nil {
 		f.find()
 		f.start()
-		f.holder = ""
+		f.assignee = ""
 	}
 }
 
@@ -82,8 +82,8 @@ func (f *finder) observe(position int, event *timedEvent, unit string) {
 		return
 	}
 	// While no unit holds the case, there is no earlier event to cite for the holder, so the event cites itself.
-	if unit != "" || f.holder == "" {
-		f.holder = unit
+	if unit != "" || f.assignee == "" {
+		f.assignee = unit
 		f.named = position
 	}
 	if len(f.events) == maxHistoryEvents {
@@ -92,7 +92,7 @@ func (f *finder) observe(position int, event *timedEvent, unit string) {
 	}
 
 	f.events = append(f.events, evidence{event: position, named: f.named})
-	f.err = f.trace.Observe(time.UnixMicro(event.at).UTC(), event.activity, f.holder)
+	f.err = f.trace.Observe(time.UnixMicro(event.at).UTC(), event.activity, f.assignee)
 }
 
 // find collects the findings of the current history.
@@ -120,7 +120,7 @@ func (f *finder) find() {
 		}
 
 		// The cited events must show the finding by themselves, so each comes with the event that named its unit.
-		for _, seq := range detected.Cites {
+		for _, seq := range detected.Evidence {
 			cited := f.events[seq-1]
 			out.Events = append(out.Events, cited.named, cited.event)
 		}
@@ -154,8 +154,8 @@ func (f *finder) flush(to func(Finding) error) error {
 // are trimmed, so it cannot collide with one.
 const unnamedUnit = " "
 
-// holder returns the id of a unit in a history, or "" for noUnit.
-func (r *unitCounter) holder(u UnitIndex) string {
+// assignee returns the id of a unit in a history, or "" for noUnit.
+func (r *unitCounter) assignee(u UnitIndex) string {
 	if u == noUnit {
 		return ""
 	}

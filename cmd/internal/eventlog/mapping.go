@@ -67,33 +67,33 @@ func (e *MappingError) Error() string { return e.text.EN }
 // Text returns the message in both languages.
 func (e *MappingError) Text() i18n.Text { return e.text }
 
-// faults collects the faults of a mapping.
-type faults struct {
+// diagnostics collects the faults of a mapping.
+type diagnostics struct {
 	positions positions
-	list      []locatedFault
+	list      []locatedDiagnostic
 }
 
-type locatedFault struct {
+type locatedDiagnostic struct {
 	line, col int
 	text      i18n.Text
 }
 
 // add records a fault at a path of the file.
-func (f *faults) add(path string, msg i18n.Msg, args ...any) {
+func (f *diagnostics) add(path string, msg i18n.Msg, args ...any) {
 	at := f.positions[path]
 	text := i18n.T(msg, args...)
 	if path != "" {
 		text = i18n.T("%s: %s", path, text)
 	}
-	f.list = append(f.list, locatedFault{at[0], at[1], text})
+	f.list = append(f.list, locatedDiagnostic{at[0], at[1], text})
 }
 
 // err returns the faults in file order, or nil if there are none.
-func (f *faults) err(file string) error {
+func (f *diagnostics) err(file string) error {
 	if len(f.list) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(f.list, func(a, b locatedFault) int { return cmp.Or(a.line-b.line, a.col-b.col) })
+	slices.SortStableFunc(f.list, func(a, b locatedDiagnostic) int { return cmp.Or(a.line-b.line, a.col-b.col) })
 	var lines []i18n.Text
 	for _, p := range f.list {
 		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // a missing key is reported at 1:1

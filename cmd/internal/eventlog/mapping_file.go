@@ -28,7 +28,7 @@ const (
 func ParseMapping(file string, b []byte) (*Mapping, error) {
 	r := &mappingReader{
 		m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition"},
-		f: faults{positions: positions{}},
+		f: diagnostics{positions: positions{}},
 	}
 	if root := r.parse(b); root != nil {
 		r.root(root)
@@ -41,10 +41,10 @@ func ParseMapping(file string, b []byte) (*Mapping, error) {
 
 type mappingReader struct {
 	m *Mapping
-	f faults
+	f diagnostics
 }
 
-func (r *mappingReader) fault(path string, msg i18n.Msg, args ...any) {
+func (r *mappingReader) addError(path string, msg i18n.Msg, args ...any) {
 	r.f.add(path, msg, args...)
 }
 
@@ -52,11 +52,11 @@ func (r *mappingReader) fault(path string, msg i18n.Msg, args ...any) {
 func (r *mappingReader) parse(b []byte) ast.Node {
 	const beyondBounds i18n.Msg = "the mapping is larger than 256 KB or nested too deeply"
 	if len(b) > maxMappingBytes {
-		r.fault("", beyondBounds)
+		r.addError("", beyondBounds)
 		return nil
 	}
 	if !utf8.Valid(b) {
-		r.fault("", "the text is not UTF-8")
+		r.addError("", "the text is not UTF-8")
 		return nil
 	}
 	// The readers compose the accents in a log's names (NFC), so the mapping's names must be composed too to match.
@@ -64,18 +64,18 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	var syntax yaml.Error
 	switch {
 	case errors.Is(err, errTooDeep):
-		r.fault("", beyondBounds)
+		r.addError("", beyondBounds)
 	case errors.Is(err, errLongPath):
-		r.fault("", "a key is longer than 1 KB, together with the keys above it")
+		r.addError("", "a key is longer than 1 KB, together with the keys above it")
 	case errors.As(err, &syntax):
 		if t := syntax.GetToken(); t != nil { // without a token the position is unknown, and the fault is shown at 1:1
 			r.f.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
-		r.fault("yaml", "cannot be read: %s", syntax.GetMessage())
+		r.addError("yaml", "cannot be read: %s", syntax.GetMessage())
 	case err != nil: // such as a panic that parseYAML has caught, which has no position
-		r.fault("yaml", "cannot be read: %s", err.Error())
+		r.addError("yaml", "cannot be read: %s", err.Error())
 	case len(f.Docs) != 1 || f.Docs[0].Body == nil: // a document of an empty file has no body
-		r.fault("", "expected exactly one YAML document")
+		r.addError("", "expected exactly one YAML document")
 	default:
 		return f.Docs[0].Body
 	}
@@ -189,12 +189,12 @@ func (r *mappingReader) root(node ast.Node) {
 		}
 		hasVersion = true
 		if r.scalar(value, key) != "1" {
-			r.fault(key, "the version must be 1")
+			r.addError(key, "the version must be 1")
 		}
 	})
 
 	if !hasVersion {
-		r.fault("", "«mapping: 1» is missing")
+		r.addError("", "«mapping: 1» is missing")
 	}
 }
 
@@ -207,13 +207,13 @@ func (r *mappingReader) setting(key string, node ast.Node) {
 		if offset, ok := calendar.ParseOffset(r.scalar(node, key)); ok {
 			r.m.Offset = &offset
 		} else {
-			r.fault(key, "write it as \"+01:00\"")
+			r.addError(key, "write it as \"+01:00\"")
 		}
 	case "dates":
 		if order, ok := ParseDateOrder(r.scalar(node, key)); ok {
 			r.m.Dates = &order
 		} else {
-			r.fault(key, "specify day, month and year, such as dd/mm/yyyy")
+			r.addError(key, "specify day, month and year, such as dd/mm/yyyy")
 		}
 	case "attributes":
 		r.attributes(node)
@@ -252,7 +252,7 @@ func (r *mappingReader) attributes(n ast.Node) {
 }
 
 func (r *mappingReader) unknown(path string) {
-	r.fault(path, "unknown key in a mapping")
+	r.addError(path, "unknown key in a mapping")
 }
 
 func isMap(n ast.Node) bool {
@@ -273,7 +273,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 	case *ast.MappingValueNode: // a safeguard: the parser wraps even a single pair in a MappingNode
 		pairs = []*ast.MappingValueNode{node}
 	default:
-		r.fault(path, "expected «key: value» pairs")
+		r.addError(path, "expected «key: value» pairs")
 		return
 	}
 
@@ -288,7 +288,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 		r.f.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
 
 		if seen[key] { // a safeguard: as a rule, the parser has already refused a repeated key
-			r.fault(keyPath, "the key appears twice")
+			r.addError(keyPath, "the key appears twice")
 			continue
 		}
 		seen[key] = true
@@ -307,10 +307,10 @@ func (r *mappingReader) scalar(n ast.Node, path string) string {
 		return strings.TrimRight(n.Value.Value, "\n")
 	}
 	if n != nil && n.GetToken().Type != token.ImplicitNullType {
-		r.fault(path, "expected a string")
+		r.addError(path, "expected a string")
 		return ""
 	}
-	r.fault(path, "the value is missing")
+	r.addError(path, "the value is missing")
 	return ""
 }
 
@@ -362,7 +362,7 @@ func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 		case "match":
 			pattern, err := regexp.Compile(r.scalar(value, keyPath))
 			if err != nil {
-				r.fault(keyPath, "not a regular expression: %s", err)
+				r.addError(keyPath, "not a regular expression: %s", err)
 			}
 			rule.Match = pattern
 		case "as":
@@ -381,10 +381,10 @@ func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 	})
 
 	if len(rule.From) == 0 {
-		r.fault(path, "from is missing")
+		r.addError(path, "from is missing")
 	}
 	if rule.As != "" && rule.Match == nil {
-		r.fault(path, "«as» requires «match»")
+		r.addError(path, "«as» requires «match»")
 	}
 
 	// By default the unit is the pattern's first group or, if it has none, the whole match.

@@ -39,12 +39,12 @@ version: 1
 title: Licence
 legal: {basis: [Law]}
 roles: {examiner: Examiner, signer: Signer}
-clocks:
+timers:
   legal: {title: Limit, basis: [Law], within: 5 working days}
 open: {title: Apply, by: examiner, to: examine}
 states:
-  examine: {owner: examiner, duty: Examine, within: 3 working days, moves: {submit: {title: Submit, to: sign}}}
-  sign: {owner: signer, duty: Sign, within: 2 working days, moves: {grant: {title: Grant, issues: result, to: done}}}
+  examine: {owner: examiner, duty: Examine, within: 3 working days, transitions: {submit: {title: Submit, to: sign}}}
+  sign: {owner: signer, duty: Sign, within: 2 working days, transitions: {grant: {title: Grant, issues: result, to: done}}}
   done: {title: Granted, outcome: done}
 `)},
 }
@@ -223,15 +223,15 @@ func figuresOfOverview(doc *report.City) map[string]int {
 	for _, w := range doc.Weeks {
 		add(string(w.Week), map[string]int{
 			"received": w.Received, "on time": w.OnTime, "missed": w.Missed,
-			"pending": w.Pending, "overdue": w.ResultOverdue, "excess": int(w.ExcessSeconds),
+			"pending": w.Pending, "overdue": w.ResultOverdue, "excess": int(w.OverrunSeconds),
 		})
 	}
 	for _, q := range doc.Queues {
 		add("step "+q.Step, map[string]int{"pending": q.Here, "overdue": q.ResultOverdue})
 	}
 	for _, u := range doc.Units {
-		add("unit "+u.Unit, map[string]int{"pending": u.Pending, "overdue": u.ResultOverdue, "excess": int(u.ExcessSeconds)})
-		add("unit "+u.Unit, map[string]int{"excess that is not its officer's": int(u.ExcessSeconds - u.Officers[0].ExcessSeconds)})
+		add("unit "+u.Unit, map[string]int{"pending": u.Pending, "overdue": u.ResultOverdue, "excess": int(u.OverrunSeconds)})
+		add("unit "+u.Unit, map[string]int{"excess that is not its officer's": int(u.OverrunSeconds - u.Officers[0].OverrunSeconds)})
 	}
 	return figures
 }

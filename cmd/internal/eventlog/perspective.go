@@ -86,7 +86,7 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 
 		// The finder also gets the events that are left with noUnit, because they show that the case did not lie idle.
 		// They begin no visit, and keep the holder unless BreakAtMissing has cleared it.
-		r.finder.observe(i, event, r.holder(unit))
+		r.finder.observe(i, event, r.assignee(unit))
 		if unit == noUnit {
 			continue
 		}
@@ -123,7 +123,7 @@ func (r *unitCounter) countMissing(position int, event *timedEvent) UnitIndex {
 
 // countVisit counts the handover, if there is one, of a visit that begins with the event m. began is the first event of
 // the previous visit.
-func (r *unitCounter) countVisit(u UnitIndex, s Visit, began, m *timedEvent) {
+func (r *unitCounter) countVisit(u UnitIndex, s StateVisit, began, m *timedEvent) {
 	if !s.Handover {
 		return
 	}
@@ -173,7 +173,7 @@ func (r *unitCounter) countCase(row *CaseRow) {
 }
 
 // appendVisit adds a visit to the detail of a case.
-func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s Visit, began, m *timedEvent) {
+func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s StateVisit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
 		visits[len(visits)-1].Holding = new(Decimal(m.at-began.at) / second)

@@ -4,8 +4,8 @@ package eventlog
 // highest index.
 type UnitIndex int32
 
-// Visit describes one visit within its sequence.
-type Visit struct {
+// StateVisit describes one visit within its sequence.
+type StateVisit struct {
 	Number      int  // from 1
 	Handover    bool // another unit, From, held the case before
 	From        UnitIndex
@@ -66,10 +66,10 @@ func (w *Walk) Break() {
 
 // Enter records that a unit holds the case. If that unit is the current holder already, nothing changes and the result
 // is false.
-func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
+func (w *Walk) Enter(u UnitIndex) (StateVisit, bool) {
 	// Before the first visit of a sequence, w.current is left over from the previous one, or is zero.
 	if w.visits > 0 && w.current == u {
-		return Visit{}, false
+		return StateVisit{}, false
 	}
 
 	for int(u) >= len(w.seen) {
@@ -93,9 +93,9 @@ func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
 // visit describes a visit to u, whose previous visit in this sequence had the number
 // previous (0 for none). Disjoint windows are taken greedily from the left, and the last
 // visit of one may open the next.
-func (w *Walk) visit(u UnitIndex, previous int) Visit {
+func (w *Walk) visit(u UnitIndex, previous int) StateVisit {
 	w.visits++
-	visit := Visit{Number: w.visits, Handover: w.visits > 1}
+	visit := StateVisit{Number: w.visits, Handover: w.visits > 1}
 	if visit.Handover {
 		visit.From = w.current
 	}
@@ -120,7 +120,7 @@ func (w *Walk) visit(u UnitIndex, previous int) Visit {
 	return visit
 }
 
-func (s *WalkStats) add(visit Visit) {
+func (s *WalkStats) add(visit StateVisit) {
 	s.Visits++
 	if visit.Handover {
 		s.Handovers++

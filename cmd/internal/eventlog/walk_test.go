@@ -112,13 +112,13 @@ func TestSteps(t *testing.T) {
 	var w eventlog.Walk
 	w.Enter(3) // of a case before
 	w.Begin()
-	var got []eventlog.Visit
+	var got []eventlog.StateVisit
 	for _, u := range []unit{0, 0, 1, 0, 1, 2, 0} {
 		if s, ok := w.Enter(u); ok {
 			got = append(got, s)
 		}
 	}
-	want := []eventlog.Visit{
+	want := []eventlog.StateVisit{
 		{Number: 1, Alternation: 1},
 		{Number: 2, Handover: true, From: 0, Alternation: 2},
 		{Number: 3, Handover: true, From: 1, Distance: 2, PingPong: true, Disjoint: true, Alternation: 3},

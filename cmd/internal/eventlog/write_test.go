@@ -159,7 +159,7 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 		var b bytes.Buffer
 		want := traces(t, true)
 		office := Attribute{Key: "org:group", Text: "Một cửa"}
-		w := newOCELWriter(&b, empty(t, f), objectKey{"org:group", "office", "holder"})
+		w := newOCELWriter(&b, empty(t, f), objectKey{"org:group", "office", "assignee"})
 		for i, trace := range want {
 			for e := range trace.Events {
 				if rapid.Bool().Draw(t, "held") {
@@ -211,7 +211,7 @@ func asOCEL(id string, attrs []Attribute) []Attribute {
 	attrs[1].Kind = Date
 	out := append(slices.Clone(attrs[2:]), Attribute{Key: "case", Text: id}, Attribute{Key: "case:of", Text: id})
 	if last := attrs[len(attrs)-1]; last.Key == "org:group" {
-		out = append(out, Attribute{Key: "office", Text: "office:" + last.Text}, Attribute{Key: "office:holder", Text: "office:" + last.Text})
+		out = append(out, Attribute{Key: "office", Text: "office:" + last.Text}, Attribute{Key: "office:assignee", Text: "office:" + last.Text})
 	}
 	return append(out, attrs[:2]...)
 }
@@ -219,7 +219,7 @@ func asOCEL(id string, attrs []Attribute) []Attribute {
 // Invalid names that become equal in JSON are declared once.
 func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
 	var b bytes.Buffer
-	w := newOCELWriter(&b, spool(t), objectKey{"org:group", "office", "holder"})
+	w := newOCELWriter(&b, spool(t), objectKey{"org:group", "office", "assignee"})
 	trace := &Trace{Attrs: []Attribute{{Key: "concept:name", Text: "1"}}}
 	for _, odd := range []string{"\xff", "\ufffd", "\xfe"} {
 		trace.Events = append(trace.Events, Event{Attrs: []Attribute{

@@ -26,6 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -44,7 +45,7 @@ data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   neighbour: {type: string, personal: true, title: Hộ liền kề | Neighbour}
   floors: {type: integer, title: Số tầng | Floors}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Xây dựng 2014], within: 10 working days, stops: [done]}
 open: {title: Nộp | File, by: desk, needs: [owner, floors], issues: receipt, to: examine}
 everywhere:
@@ -54,7 +55,7 @@ states:
     owner: examiner
     duty: Thẩm định | Examine
     within: 2 working days
-    moves:
+    transitions:
       visit: {title: Đến xem | Visit, needs: [neighbour], at_most: 1}
       submit: {title: Trình ký | Submit, to: sign}
       waive: {title: Miễn phép | Waive, when: data.floors < 2, to: done}
@@ -62,7 +63,7 @@ states:
     owner: signer
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: done}
       send_back: {title: Trả lại | Send back, sends_back: true, needs: [reason], to: examine}
   done: {title: Đã cấp | Issued, outcome: done}
@@ -197,8 +198,8 @@ func (w *town) secret() string {
 }
 
 var (
-	secretPattern = regexp.MustCompile(`secret\d+x`)
-	movePattern   = regexp.MustCompile(`(?:name="do" value="|[?;]do=)([\w.]+)`)
+	secretPattern     = regexp.MustCompile(`secret\d+x`)
+	transitionPattern = regexp.MustCompile(`(?:name="do" value="|[?;]do=)([\w.]+)`)
 )
 
 // matches returns the distinct matches of a pattern, or of its group, sorted.
@@ -235,7 +236,7 @@ func (w *town) open(t *rapid.T) {
 	opening := openingBody{Procedure: "permit", formBody: formBody{Input: map[string]string{
 		"unit": "land", "owner": "Nguyen " + w.secret(), "phone": w.secret(), "floors": rapid.SampledFrom([]string{"1", "3"}).Draw(t, "floors"),
 	}}}
-	w.cases = append(w.cases, decode[view.Answer](w, w.send("xa-a/an", "/api/v1/cases", opening)).Number)
+	w.cases = append(w.cases, decode[view.CommandResult](w, w.send("xa-a/an", "/api/v1/cases", opening)).Number)
 }
 
 // now returns the time of the virtual clock.
@@ -265,11 +266,11 @@ func (w *town) try(t *rapid.T) {
 	}
 	option := rapid.SampledFrom(next).Draw(t, "move")
 	command, form := w.fill(t, &option)
-	form.Set("base", c.Base)
+	form.Set("etag", c.ETag)
 	// What a correction replaces decides whether it must wait for another. The next unit decides which officers can be named.
 	// The period of a ruling decides who may make it. The office to ask decides whether a date is needed.
-	dependsOnInput := casefile.IsCorrection(option.Event) || option.Event == engine.Rule ||
-		casefile.ManagesRequest(option.Event) || (command.Input[engine.KeyUnit] != "" && command.Input[engine.KeyOfficer] != "")
+	dependsOnInput := journal.IsCorrection(option.Event) || option.Event == engine.Rule ||
+		journal.ManagesRequest(option.Event) || (command.Input[engine.KeyUnit] != "" && command.Input[engine.KeyOfficer] != "")
 	if option.Possible && dependsOnInput {
 		option = decode[view.Options](w, w.send(reader, "/api/v1"+path+"/options", command)).Options[0]
 	}
@@ -345,7 +346,7 @@ func (w *town) compare(t *rapid.T) {
 			continue
 		}
 		if route.page == path { // older reasons are only in the full journal
-			page.Body.Write(w.send(reader, path+"?journal", nil).Body.Bytes())
+			page.Body.Write(w.send(reader, path+"?history", nil).Body.Bytes())
 			w.addUndoneValues(reader, path, api)
 		}
 		onPage, inAPI := matches(secretPattern, page), matches(secretPattern, api)
@@ -368,7 +369,7 @@ func (w *town) compare(t *rapid.T) {
 	}
 	w.checkListsHide(reader)
 	if api.Code == http.StatusOK {
-		w.compareMoves(reader, path, decode[view.CaseDetail](w, api).Next)
+		w.compareTransitions(reader, path, decode[view.CaseDetail](w, api).Next)
 	}
 }
 
@@ -378,7 +379,7 @@ func (w *town) addUndoneValues(reader, path string, api *httptest.ResponseRecord
 	if api.Code != http.StatusOK {
 		return
 	}
-	journal := decode[view.CaseDetail](w, api).Journal
+	journal := decode[view.CaseDetail](w, api).History
 	for _, e := range journal {
 		if e.TakesBack == 0 {
 			continue
@@ -415,8 +416,8 @@ func (w *town) checkListsHide(reader string) {
 	}
 }
 
-// compareMoves checks that the page and the options offer what the case calls possible.
-func (w *town) compareMoves(reader, path string, next []view.Option) {
+// compareTransitions checks that the page and the options offer what the case calls possible.
+func (w *town) compareTransitions(reader, path string, next []view.Option) {
 	possible := func(options []view.Option) (events []string) {
 		for _, o := range options {
 			if o.Possible {
@@ -431,7 +432,7 @@ func (w *town) compareMoves(reader, path string, next []view.Option) {
 	if strings.Contains(page.Body.String(), `href="`+path+`/correct"`) { // corrections have a page of their own
 		page.Body.WriteString(w.send(reader, path+"/correct", nil).Body.String())
 	}
-	onPage := matches(movePattern, page)
+	onPage := matches(transitionPattern, page)
 	if want := possible(next); !slices.Equal(onPage, want) || !slices.Equal(possible(options), want) {
 		w.t.Fatalf("%s: the case calls %v possible, its options %v, and its page offers %v", reader, want, possible(options), onPage)
 	}

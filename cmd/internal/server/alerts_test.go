@@ -79,8 +79,8 @@ func TestATokenIsAnnouncedBeforeItEnds(t *testing.T) {
 	must(t, err)
 	token, err := auth.Operator(i18n.EN).NewToken(ctx, "north", "an", 90*day)
 	must(t, err)
-	issue := func(district string, life time.Duration) {
-		_, err := auth.Operator(i18n.EN).NewToken(ctx, district, "an", life)
+	issue := func(district string, lifetime time.Duration) {
+		_, err := auth.Operator(i18n.EN).NewToken(ctx, district, "an", lifetime)
 		must(t, err)
 	}
 	issue("north", 200*day) // another program's

@@ -42,9 +42,9 @@ type authority struct {
 }
 
 const (
-	authorityLife = 10 * 365 * 24 * time.Hour
-	leafLife      = 90 * 24 * time.Hour // it is replaced when half of that is over
-	clockSlack    = 48 * time.Hour      // how far a desk's clock may be behind
+	authorityLifetime = 10 * 365 * 24 * time.Hour
+	leafLifetime      = 90 * 24 * time.Hour // it is replaced when half of that is over
+	clockSlack        = 48 * time.Hour      // how far a desk's clock may be behind
 )
 
 // openAuthority reads the authority of a host from a folder. It makes one if there is none, or if that would expire
@@ -63,7 +63,7 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 		if err := auth.decode(stored); err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		if now().Add(leafLife).Before(auth.root.NotAfter) {
+		if now().Add(leafLifetime).Before(auth.root.NotAfter) {
 			return auth, nil
 		}
 	}
@@ -125,7 +125,7 @@ func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certifica
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: name[:min(len(name), 64)]}, // the limit of RFC 5280
 		NotBefore: now.Add(-clockSlack),
-		NotAfter:  now.Add(authorityLife),
+		NotAfter:  now.Add(authorityLifetime),
 
 		IsCA:                  true,
 		BasicConstraintsValid: true,
@@ -197,7 +197,7 @@ func (a *authority) certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) 
 	now := a.now()
 	if a.leaf != nil {
 		hasBegun := now.After(a.leaf.Leaf.NotBefore) // false if the clock was set far back
-		hasHalfLeft := now.Add(leafLife / 2).Before(a.leaf.Leaf.NotAfter)
+		hasHalfLeft := now.Add(leafLifetime / 2).Before(a.leaf.Leaf.NotAfter)
 		if hasBegun && hasHalfLeft {
 			return a.leaf, nil
 		}
@@ -206,7 +206,7 @@ func (a *authority) certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) 
 	template := &x509.Certificate{
 		Subject:     pkix.Name{Organization: []string{"motcua"}},
 		NotBefore:   now.Add(-clockSlack),
-		NotAfter:    now.Add(leafLife),
+		NotAfter:    now.Add(leafLifetime),
 		KeyUsage:    x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}

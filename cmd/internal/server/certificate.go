@@ -17,8 +17,8 @@ import (
 // replaceBy returns when somebody must act on a certificate: a sixth of its life before it expires, but at least a day
 // and a half and at most 14 days. Automatic renewal comes earlier.
 func replaceBy(c *x509.Certificate) time.Time {
-	life := c.NotAfter.Sub(c.NotBefore)
-	margin := min(max(life/6, 36*time.Hour), 14*24*time.Hour)
+	lifetime := c.NotAfter.Sub(c.NotBefore)
+	margin := min(max(lifetime/6, 36*time.Hour), 14*24*time.Hour)
 	return c.NotAfter.Add(-margin)
 }
 
@@ -114,7 +114,7 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]admi
 // alerts returns the alert about the root. It is due a month before a restart would replace the root, because every
 // desk must then install the new one.
 func (a *authority) alerts(context.Context) ([]adminview.Alert, error) {
-	replaceableFrom := a.root.NotAfter.Add(-leafLife) // see openAuthority
+	replaceableFrom := a.root.NotAfter.Add(-leafLifetime) // see openAuthority
 	remedy := i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")
 	return certificateAlert(a.root.NotAfter, replaceableFrom.AddDate(0, -1, 0), remedy), nil
 }

@@ -28,41 +28,41 @@ const (
 )
 
 // checkHTTPS returns the faults of HTTPS and ACME, and those of the settings that must suit them.
-func (s *Settings) checkHTTPS() (faults []i18n.Text) {
+func (s *Settings) checkHTTPS() (diags []i18n.Text) {
 	// Neither is asked for. `motcua serve` may still add HTTPS by default, but only if the other settings suit it.
 	if s.ACME == "" && (s.HTTPS == "" || s.HTTPS == Off) {
 		return nil
 	}
-	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
+	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 
 	// With ACME, HTTPS may be empty, and `motcua serve` then uses port 443. Off is no host and port, so it is refused.
 	if s.HTTPS != "" && !isHostPort(s.HTTPS) {
-		fault("--https must be an address like :8443, or off if there is no --acme")
+		diag("--https must be an address like :8443, or off if there is no --acme")
 	}
 	// A demo lets anyone sign in, so it must not serve other machines. --certificate is the other way to serve HTTPS,
 	// on --listen.
 	if s.Demo || s.Certificate != "" {
-		fault("--https and --acme cannot be used with --demo or --certificate")
+		diag("--https and --acme cannot be used with --demo or --certificate")
 	}
 	public, hasPublicURL := httpapi.ParsePublicURL(s.PublicURL)
 	// The public URL is then that of this listener, which serves TLS and has the pages at its root. Without ACME it may
 	// be empty, and ListenHTTPS fills it in. checkAddresses reports one that is malformed.
 	if hasPublicURL && (public.Scheme != "https" || public.Path != "") {
-		fault("with --https or --acme, --public-url must begin with https:// and have no path")
+		diag("with --https or --acme, --public-url must begin with https:// and have no path")
 	}
 
 	if s.ACME == "" {
-		return faults
+		return diags
 	}
 	if s.ACME != letsEncrypt && parseWebURL(s.ACME) == nil {
-		fault("--acme must be letsencrypt, or the URL of an authority's directory")
+		diag("--acme must be letsencrypt, or the URL of an authority's directory")
 	}
 	// autocert gets certificates for DNS names, and refuses a name without a dot.
 	hasDomainName := hasPublicURL && net.ParseIP(public.Hostname()) == nil && strings.Contains(public.Hostname(), ".")
 	if !hasDomainName {
-		fault("--acme needs a domain name in --public-url, like https://motcua.ward.example")
+		diag("--acme needs a domain name in --public-url, like https://motcua.ward.example")
 	}
-	return faults
+	return diags
 }
 
 // OwnAddress returns the IPv4 address by which other machines probably reach this one: that of its default route, or

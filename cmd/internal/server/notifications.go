@@ -41,8 +41,8 @@ func (s *Settings) isInternal() bool {
 
 // Notifications returns the senders that the settings ask for, with links to site, and the faults of those settings.
 // A fault quotes no secret.
-func (s *Settings) Notifications(site string) (config notification.Config, faults []i18n.Text) {
-	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
+func (s *Settings) Notifications(site string) (config notification.Config, diags []i18n.Text) {
+	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 	config.URL = site
 	config.IsInternal = s.isInternal()
 
@@ -52,9 +52,9 @@ func (s *Settings) Notifications(site string) (config notification.Config, fault
 		sender, err := mail.NewSender(s.SMTP, s.From)
 		switch {
 		case errors.Is(err, mail.ErrFrom):
-			fault("--smtp needs --mail-from, like motcua@office.example")
+			diag("--smtp needs --mail-from, like motcua@office.example")
 		case err != nil:
-			fault("--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
+			diag("--smtp must be like smtp://user:password@mail.ward.example:587, or smtps://…; percent-encode any /, # or ? in the password")
 		default:
 			config.Mail = sender
 		}
@@ -64,9 +64,9 @@ func (s *Settings) Notifications(site string) (config notification.Config, fault
 		gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret)
 		switch {
 		case gateway == nil: // only a missing or malformed secret gives no gateway
-			fault("--notification-gateway needs --notification-secret: whsec_ and a key in base64")
+			diag("--notification-gateway needs --notification-secret: whsec_ and a key in base64")
 		case err != nil:
-			fault("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
+			diag("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
 		default:
 			config.Gateway = gateway
 		}
@@ -74,7 +74,7 @@ func (s *Settings) Notifications(site string) (config notification.Config, fault
 
 	// The people of the sample city are invented, and notices to them must not reach a real mail server or gateway.
 	if s.Demo && (config.Mail != nil || config.Gateway != nil) {
-		fault("--demo sends no notifications; omit --smtp and --notification-gateway")
+		diag("--demo sends no notifications; omit --smtp and --notification-gateway")
 	}
-	return config, faults
+	return config, diags
 }

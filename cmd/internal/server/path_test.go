@@ -134,7 +134,7 @@ func TestAServerUnderAPath(t *testing.T) {
 	wantLocation(send(site+"/sign-in", "login=an&password=quite+a+long+sentence&next=/../city"), "/city")
 
 	w := send(site+"/api/v1/cases", `{"procedure": "permit", "input": {"unit": "land", "owner": "A", "floors": "2"}}`)
-	var opened view.Answer
+	var opened view.CommandResult
 	must(t, json.Unmarshal(w.Body.Bytes(), &opened))
 	wantLocation(w, "/api/v1/cases/"+opened.ID)
 	start("")

@@ -71,15 +71,15 @@ func TestApplyingNeedsAWayToSignIn(t *testing.T) {
 func TestTheFlagsOfTheApplicantsProviderGoTogether(t *testing.T) {
 	for _, provider := range []httpapi.OpenID{{Issuer: "https://id.example"}, {ClientID: "motcua", ClientSecret: "s"}} {
 		settings := server.Settings{Listen: "127.0.0.1:8080", ApplicantOpenID: provider}
-		if faults := settings.Check(); len(faults) != 1 || !strings.Contains(faults[0].EN, "--applicant-openid-issuer") {
-			t.Errorf("%+v has the faults %v", provider, faults)
+		if diags := settings.Check(); len(diags) != 1 || !strings.Contains(diags[0].EN, "--applicant-openid-issuer") {
+			t.Errorf("%+v has the faults %v", provider, diags)
 		}
 	}
 }
 
 func TestTheTitleOfAProviderNeedsItsIssuer(t *testing.T) {
 	settings := server.Settings{Listen: "127.0.0.1:8080", OpenIDTitle: "Provincial login"}
-	if faults := settings.Check(); len(faults) != 1 || !strings.Contains(faults[0].EN, "--openid-issuer") {
-		t.Errorf("the faults are %v", faults)
+	if diags := settings.Check(); len(diags) != 1 || !strings.Contains(diags[0].EN, "--openid-issuer") {
+		t.Errorf("the faults are %v", diags)
 	}
 }

@@ -47,47 +47,47 @@ type Settings struct {
 }
 
 // Check returns the faults in the settings.
-func (s *Settings) Check() (faults []i18n.Text) {
-	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
+func (s *Settings) Check() (diags []i18n.Text) {
+	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 
 	if (s.Certificate == "") != (s.Key == "") {
-		fault("--certificate and --key must be given together")
+		diag("--certificate and --key must be given together")
 	} else if s.Certificate != "" {
 		if _, err := tls.LoadX509KeyPair(s.Certificate, s.Key); err != nil {
-			fault("cannot load --certificate and --key: %s", err.Error())
+			diag("cannot load --certificate and --key: %s", err.Error())
 		}
 	}
-	faults = append(faults, s.checkHTTPS()...)
+	diags = append(diags, s.checkHTTPS()...)
 
 	// New would silently ignore the settings of a provider that has no issuer. A missing client id makes New
 	// fail, and is found here already only for the applicants' provider.
 	hasOpenIDFlag := s.OpenID != (httpapi.OpenID{}) || s.OpenIDTitle != ""
 	if hasOpenIDFlag && s.OpenID.Issuer == "" {
-		fault("--openid-issuer is required with the other --openid flags")
+		diag("--openid-issuer is required with the other --openid flags")
 	}
 	isComplete := s.ApplicantOpenID.Issuer != "" && s.ApplicantOpenID.ClientID != ""
 	if s.ApplicantOpenID != (httpapi.OpenID{}) && !isComplete {
-		fault("applicants' sign-in needs both --applicant-openid-issuer and --applicant-openid-client")
+		diag("applicants' sign-in needs both --applicant-openid-issuer and --applicant-openid-client")
 	}
 
-	faults = append(faults, s.checkAddresses()...)
-	_, notificationFaults := s.Notifications("") // the site is needed only for links, and not for the faults
-	faults = append(faults, notificationFaults...)
-	return append(faults, s.checkListen()...)
+	diags = append(diags, s.checkAddresses()...)
+	_, notificationProblems := s.Notifications("") // the site is needed only for links, and not for the faults
+	diags = append(diags, notificationProblems...)
+	return append(diags, s.checkListen()...)
 }
 
 // checkAddresses returns the faults of malformed URLs, host names and IP ranges. These settings are all optional here.
-func (s *Settings) checkAddresses() (faults []i18n.Text) {
-	fault := func(msg i18n.Msg, args ...any) { faults = append(faults, i18n.T(msg, args...)) }
+func (s *Settings) checkAddresses() (diags []i18n.Text) {
+	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 
 	if _, ok := httpapi.ParsePublicURL(s.PublicURL); s.PublicURL != "" && !ok {
-		fault("--public-url must be a URL like https://motcua.ward.example or https://province.example/motcua")
+		diag("--public-url must be a URL like https://motcua.ward.example or https://province.example/motcua")
 	}
 	if _, err := parseRanges(s.TrustedProxies); err != nil {
-		fault("--trusted-proxy must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
+		diag("--trusted-proxy must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 	if _, err := parseRanges(s.WebhookRanges); err != nil {
-		fault("--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
+		diag("--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 
 	// These names are compared with a request's host name, without its port. A URL, a wildcard or a name with a port
@@ -96,7 +96,7 @@ func (s *Settings) checkAddresses() (faults []i18n.Text) {
 		return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil // an IPv6 address has colons, but no port
 	}
 	if slices.ContainsFunc(s.Hosts, isBadHost) {
-		fault("--allow-host must be host names without a port, like motcua.internal")
+		diag("--allow-host must be host names without a port, like motcua.internal")
 	}
 
 	isBadOrigin := func(address string) bool {
@@ -104,13 +104,13 @@ func (s *Settings) checkAddresses() (faults []i18n.Text) {
 		return !ok
 	}
 	if slices.ContainsFunc(s.Origins, isBadOrigin) {
-		fault("--allow-origin must name each origin, without a path, like https://portal.example")
+		diag("--allow-origin must name each origin, without a path, like https://portal.example")
 	}
 
 	if s.ManageListen != "" && !isHostPort(s.ManageListen) {
-		fault("--manage-listen must be a host and port like 127.0.0.1:8081")
+		diag("--manage-listen must be a host and port like 127.0.0.1:8081")
 	}
-	return faults
+	return diags
 }
 
 // checkListen returns a fault if Listen is malformed, or if it admits other machines and the settings do not suit that.

@@ -22,13 +22,13 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 	actions = []action{
 		// case_actions_test.go
 		{"open", 6, drawOpening, (*world).open},
-		{"move", 16, drawCommand(isMove), (*world).command},
+		{"transition", 16, drawCommand(isTransition), (*world).command},
 		{"route", 4, drawCommand(among(routingEvents)), (*world).command},
 		{"lead", 5, drawCommand(among(leadingEvents)), (*world).command},
 		{"correct", 6, drawCommand(isCorrection), (*world).command},
 		{"try", 2, drawImpossibleCommand, (*world).command},
 		{"erase", 2, drawErasure, (*world).erase},
-		{"draft", 1, drawCommand(isMove), (*world).saveDraft},
+		{"draft", 1, drawCommand(isTransition), (*world).saveDraft},
 		{"supply", 2, drawSupply, (*world).supply},
 		{"answer", 6, drawAnswer, (*world).answer},
 		{"each", 2, drawBatch, (*world).sendBatch},
@@ -69,7 +69,7 @@ func init() { // a paired run plays actions, so they cannot initialise the varia
 		{"receiver", 2, drawMode(up, down, busy, busy, rejecting), (*world).setReceiver},
 		{"mail", 2, drawMode(up, down), (*world).setMailServer},
 		{"worker", 1, drawMode(up, down), (*world).setWorker},
-		{"witness", 1, always, (*world).takeSeals},
+		{"witness", 1, always, (*world).takeCheckpoints},
 		// operator_actions_test.go
 		{"wait", 8, drawWait, (*world).wait},
 		{"restart", 2, drawRestart, (*world).restart},
@@ -110,7 +110,7 @@ type swarm struct {
 func drawSwarm(d dice) (s swarm) {
 	chance := pick(d, 2, 3, 5)
 	for i, a := range actions {
-		if d.oneIn(chance) || slices.Contains([]string{"open", "move", "round", "office", "wait", "answer", "send", "approve"}, a.name) {
+		if d.oneIn(chance) || slices.Contains([]string{"open", "transition", "round", "office", "wait", "answer", "send", "approve"}, a.name) {
 			s.actions = append(s.actions, slices.Repeat([]*action{&actions[i]}, a.weight*pick(d, 1, 1, 2, 4))...)
 		}
 	}

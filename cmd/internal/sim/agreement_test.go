@@ -42,7 +42,7 @@ func valuesIn(text string) []string {
 // page of the case lists them in its journal.
 func undoneValues(w *world, by string, c *view.CaseDetail) []string {
 	var text string
-	for _, e := range c.Journal {
+	for _, e := range c.History {
 		if e.TakesBack > 0 {
 			text += w.call(by, http.MethodGet, fmt.Sprintf("/cases/%s?entry=%d", c.ID, e.TakesBack), nil).Body.String()
 		}
@@ -73,7 +73,7 @@ func checkNothingMoreIsShown(w *world, by string) {
 func compareFrontEnds(w *world, by string, c *view.CaseDetail) {
 	address := "/cases/" + c.ID
 	page, api := w.get(by, address), w.get(by, "/api/v1"+address)
-	page.Body.WriteString(w.get(by, address+"?journal").Body.String())
+	page.Body.WriteString(w.get(by, address+"?history").Body.String())
 	onPage, inAPI := valuesIn(page.Body.String()), append(valuesIn(api.Body.String()), undoneValues(w, by, c)...)
 	if page.Code != api.Code || slices.ContainsFunc(onPage, func(marker string) bool { return !slices.Contains(inAPI, marker) }) {
 		w.fail("%s gets %d with %v on the page, but %d with %v from the API", by, page.Code, onPage, api.Code, inAPI)

@@ -38,14 +38,14 @@ type soundAudit struct{}
 func (*soundAudit) afterStep(*world) {}
 
 func (*soundAudit) atEnd(w *world) {
-	if w.takeSeals(w.step()); len(w.cases) == 0 {
+	if w.takeCheckpoints(w.step()); len(w.cases) == 0 {
 		return // an audit of nothing is no success
 	}
 	attachments, err := newApp(w.database()).Attachments(w.database())
 	w.check(err)
 	verdict, err := audit.Replay(w.ctx, w.store, audit.Options{
 		Attachments: attachments,
-		Seals:       w.witness,
+		Checkpoints: w.witness,
 		Calendars:   procedures.Calendar,
 	})
 	w.check(err)
@@ -97,7 +97,7 @@ func (f *forgery) run(w *world, accepted []string) {
 			return err
 		}
 		defer st.Close()
-		verdict, err := audit.Replay(w.ctx, st, audit.Options{Seals: w.witness, Calendars: procedures.Calendar})
+		verdict, err := audit.Replay(w.ctx, st, audit.Options{Checkpoints: w.witness, Calendars: procedures.Calendar})
 		if verdict, _ = verdict.Accept(accepted...); err != nil || verdict.OK {
 			return err
 		}
@@ -177,7 +177,7 @@ func (w *world) everythingShown(address string) map[string]string {
 			{},
 			{Open: true},
 			{AnyOverdue: true},
-			{Report: view.ReportFilter{Circulating: true}},
+			{Report: view.ReportFilter{Looping: true}},
 			{Report: view.ReportFilter{MissedIn: "2026"}},
 			{Procedure: "permit"},
 			{Text: "0001"},

@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -42,9 +43,9 @@ func among(events []string) func(string) bool {
 
 func isCorrection(event string) bool { return strings.HasPrefix(event, "correction.") }
 
-func isRuled(e view.Entry) bool { return e.Kind == casefile.Ruled }
+func isRuled(e view.Entry) bool { return e.Kind == journal.Ruled }
 
-func isMove(event string) bool {
+func isTransition(event string) bool {
 	hasOwnAction := slices.Contains(slices.Concat(routingEvents, leadingEvents, requestEvents), event)
 	return !isCorrection(event) && event != engine.Erase && event != engine.Transfer && !hasOwnAction
 }
@@ -279,12 +280,12 @@ func (w *world) options(name string, c *view.CaseDetail) []view.Option {
 
 // concerned returns the officers who are most likely to have something to do in a case. One may be named more than once.
 func concerned(district *view.District, c *view.CaseDetail) (names []string) {
-	ids, last := []string{c.Journal[0].Actor}, c.Journal[len(c.Journal)-1]
+	ids, last := []string{c.History[0].Actor}, c.History[len(c.History)-1]
 	for _, head := range deref(c.Pending).Confirmers {
 		ids = append(ids, head.ID, head.ID)
 	}
 	for _, unit := range district.Units {
-		if unit.ID == deref(c.Holder).Unit {
+		if unit.ID == deref(c.Assignee).Unit {
 			ids = append(append(ids, sortedKeys(unit.Officers)...), deref(unit.Head))
 		}
 	}
@@ -316,7 +317,7 @@ func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option)
 				option = pick(d, rare...)
 			}
 			s = s.with("case", label).with("by", name).with("event", option.Event)
-			if ruled := filter(c.Journal, isRuled); option.Event == engine.Rule && len(ruled) > 0 && d.oneIn(3) {
+			if ruled := filter(c.History, isRuled); option.Event == engine.Rule && len(ruled) > 0 && d.oneIn(3) {
 				return s.with(casefile.RulingRevoke, pick(d, ruled...).Seq), true
 			}
 			return drawArguments(d, s, &option), true
@@ -407,7 +408,7 @@ func (w *world) prepareCommand(s step) *write {
 	if s.get("via") == "page" {
 		form := pageForm(command.formBody)
 		form.Set("do", command.Event)
-		form.Set("base", c.Base)
+		form.Set("etag", c.ETag)
 		form.Set("despite", "on") // the page would first warn of a document that is still missing
 		wr.path, wr.body, wr.header = address, form, nil
 	}
@@ -431,9 +432,9 @@ func drawErasure(w *world, d dice, s step) (step, bool) {
 		return s, false
 	}
 	by, district := "", w.answersFor(c.District)
-	for _, e := range c.Journal { // the head of the unit that held it last may erase
+	for _, e := range c.History { // the head of the unit that held it last may erase
 		for _, unit := range district.Units {
-			if e.Holder != nil && e.Holder.Unit == unit.ID && unit.Head != nil {
+			if e.Assignee != nil && e.Assignee.Unit == unit.ID && unit.Head != nil {
 				by = nameOf(district.District, *unit.Head)
 			}
 		}
@@ -542,7 +543,7 @@ func drawBatch(w *world, d dice, s step) (step, bool) {
 		needsMore := slices.ContainsFunc(o.Form, func(f view.FormField) bool {
 			return f.Required && !slices.Contains(shared, f.Name)
 		})
-		return o.Possible && !needsMore && (isMove(o.Event) || slices.Contains(routingEvents, o.Event))
+		return o.Possible && !needsMore && (isTransition(o.Event) || slices.Contains(routingEvents, o.Event))
 	})
 }
 
@@ -559,7 +560,7 @@ func (w *world) sendBatch(s step) {
 		if c == nil || isConfidential(c) {
 			return
 		}
-		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: c.ID, Base: c.Base})
+		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: c.ID, IfMatch: c.ETag})
 	}
 	cmd := &batch.Command
 	for _, option := range w.options(s.get("by"), w.cases[s.get("case")]) {
@@ -590,7 +591,7 @@ func (w *world) sendBatch(s step) {
 			step: s, label: labels[i], seen: seen, index: w.index, isAccepted: true, caseID: r.Result.Case, seq: r.Result.Seq,
 			request: request{
 				by: s.get("by"), method: http.MethodPost, path: "/api/v1/cases/" + seen.ID + "/commands",
-				header: map[string]string{"Idempotency-Key": cmd.ID + "/" + seen.ID, "If-Match": strconv.Quote(seen.Base)},
+				header: map[string]string{"Idempotency-Key": cmd.ID + "/" + seen.ID, "If-Match": strconv.Quote(seen.ETag)},
 				body:   commandBody{Event: cmd.Event, formBody: formBody{For: cmd.For, Input: cmd.Input}},
 			},
 		})
@@ -598,12 +599,12 @@ func (w *world) sendBatch(s step) {
 }
 
 func drawReassignment(w *world, d dice, s step) (step, bool) {
-	c := w.cases[pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.District == wardA && deref(c.Holder).Officer != nil })...)]
+	c := w.cases[pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.District == wardA && deref(c.Assignee).Officer != nil })...)]
 	if c == nil {
 		return s, false
 	}
-	to := pick(d, staffOf(w.districts[wardA], c.Holder.Role)...)
-	return s.with("by", pick(d, "chi", "chi", "hoa", "uyen")).with("from", *c.Holder.Officer).with("to", to), to != ""
+	to := pick(d, staffOf(w.districts[wardA], c.Assignee.Role)...)
+	return s.with("by", pick(d, "chi", "chi", "hoa", "uyen")).with("from", *c.Assignee.Officer).with("to", to), to != ""
 }
 
 // reassign gives all cases of an officer to another.

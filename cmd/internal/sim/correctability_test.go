@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -21,7 +21,7 @@ type correctability struct{}
 func (*correctability) afterStep(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		choosesVersion := func(e view.Entry) bool { // a case that has ended has no holder, and does not migrate
-			return e.Kind == casefile.Opened || statesReceipt(w.cases[label], e) && e.Holder != nil
+			return e.Kind == journal.Opened || statesReceipt(w.cases[label], e) && e.Assignee != nil
 		}
 		if slices.ContainsFunc(w.newEntries(label), choosesVersion) {
 			checkVersion(w, label)
@@ -36,7 +36,7 @@ func (*correctability) afterStep(w *world) {
 
 // statesReceipt reports whether an entry says when the application was received, and not a supplement.
 func statesReceipt(c *view.CaseDetail, e view.Entry) bool {
-	return e.Kind == casefile.ReceivedEarlier && !e.Correction.Stated.After(c.Opened)
+	return e.Kind == journal.ReceivedEarlier && !e.Correction.Stated.After(c.Opened)
 }
 
 // checkVersion checks that a case has the version that was in force at its receipt.
@@ -70,8 +70,8 @@ func checkVersion(w *world, label string) {
 func receiptOf(w *world, c *view.CaseDetail) time.Time {
 	received := c.Opened
 	// A replacement inherits time limits that may have run out, so their entries can precede the stated receipt.
-	afterOpening := slices.IndexFunc(c.Journal, func(e view.Entry) bool { return e.Seq > 1 && e.Actor != casefile.Engine })
-	for i, e := range c.Journal {
+	afterOpening := slices.IndexFunc(c.History, func(e view.Entry) bool { return e.Seq > 1 && e.Actor != journal.Engine })
+	for i, e := range c.History {
 		// A receipt that is stated with the opening chooses the version even before a head confirms it.
 		isPending := i == afterOpening && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
 		if statesReceipt(c, e) || isPending {
@@ -86,7 +86,7 @@ func receiptOf(w *world, c *view.CaseDetail) time.Time {
 	if voided.Follows != nil {
 		inherited = calendar.Later(inherited, receiptOf(w, voided))
 	}
-	return calendar.Sooner(received, inherited)
+	return calendar.Earliest(received, inherited)
 }
 
 // standing is what a mistake must not change.
@@ -94,7 +94,7 @@ func standing(c *view.CaseDetail) string {
 	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q",
 		c.Version, c.Application.Key, c.State, deref(c.Outcome))
 	for _, timer := range c.Timers {
-		if timer.Running && timer.Name != sla.Step {
+		if timer.Running && timer.Name != sla.StepTimer {
 			text += fmt.Sprintf(", %s due %s", timer.Name, deref(timer.Due).Truncate(time.Second))
 		}
 	}
@@ -106,7 +106,7 @@ func (*correctability) atEnd(w *world) {
 		w.pair(w.steps[:m.index+1], m.index, func(pair *world) {
 			tree := pair.caseTree(m.label)
 			for _, label := range tree {
-				if slices.ContainsFunc(pair.newEntries(label), func(e view.Entry) bool { return e.Kind == casefile.Moved || e.Kind == casefile.Resumed }) {
+				if slices.ContainsFunc(pair.newEntries(label), func(e view.Entry) bool { return e.Kind == journal.Moved || e.Kind == journal.Resumed }) {
 					return // the time alone moved a case, so the correction was not prompt
 				}
 			}
@@ -129,8 +129,8 @@ func (*correctability) atEnd(w *world) {
 // allowForSuspension moves the due dates of a request in the paired run to those after a mistaken suspension of its
 // case, if the suspension explains the difference. The office could not work while it lasted, and so keeps that time.
 func allowForSuspension(w *world, m mistake, got, want *view.CaseDetail) {
-	isSuspension := func(e view.Entry) bool { return e.Event == casefile.EventParentSuspended }
-	if got == nil || len(filter(got.Journal, isSuspension)) <= len(filter(want.Journal, isSuspension)) {
+	isSuspension := func(e view.Entry) bool { return e.Event == journal.EventParentSuspended }
+	if got == nil || len(filter(got.History, isSuspension)) <= len(filter(want.History, isSuspension)) {
 		return
 	}
 
@@ -146,5 +146,5 @@ func allowForSuspension(w *world, m mistake, got, want *view.CaseDetail) {
 }
 
 func isVoided(c *view.CaseDetail) bool {
-	return slices.ContainsFunc(deref(c).Journal, func(e view.Entry) bool { return e.Kind == casefile.Voided })
+	return slices.ContainsFunc(deref(c).History, func(e view.Entry) bool { return e.Kind == journal.Voided })
 }

@@ -43,7 +43,7 @@ func readOperations(t *testing.T) map[string]string {
 // and the exported methods of their main types.
 func libraryOperations() (names []string) {
 	const (
-		method   = `\((?:\w+ )?\*?(Client|Engine|Access|Sealer)\) ([A-Z]\w*)\(`
+		method   = `\((?:\w+ )?\*?(Client|Engine|Access|Checkpointer)\) ([A-Z]\w*)\(`
 		function = `([A-Z]\w*)\(\s*ctx\b`
 	)
 	folders := []string{
@@ -62,8 +62,8 @@ func libraryOperations() (names []string) {
 // storedKinds returns the kinds of entry, record and item that the source declares, such as "entry opened".
 func storedKinds() (names []string) {
 	for class, found := range map[string][][]string{
-		"entry ":  searchSource(`\w Kind = "(.+?)"`, "engine/casefile/entry.go"),
-		"record ": searchSource(`Kind += "(.+?)"`, "engine/internal/register/*.go", "engine/organisation/fact.go"),
+		"entry ":  searchSource(`\w Kind = "(.+?)"`, "engine/journal/kind.go"),
+		"record ": searchSource(`Kind += "(.+?)"`, "engine/internal/configlog/*.go", "engine/organisation/fact.go"),
 		"item ":   searchSource(`= declare\("(.+?)"`, "engine/internal/kv/tables.go"),
 	} {
 		for _, m := range found {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -15,7 +16,7 @@ func (*currentRequest) afterStep(w *world) {
 	for _, label := range w.parents() {
 		c := w.cases[label]
 		changes := valueChanges(w, c)
-		r := w.readRounds(label, func(r *rounds, e *casefile.Entry) { checkReaction(w, label, r, e, changes[e.Seq]) })
+		r := w.readRounds(label, func(r *rounds, e *journal.Entry) { checkReaction(w, label, r, e, changes[e.Seq]) })
 		for _, shown := range c.Children {
 			if q := r.find(shown.ID); shown.Replaced == r.isCurrent(q) {
 				w.fail("the request %s is shown as replaced: %t", q.label, shown.Replaced)
@@ -38,8 +39,8 @@ func (*currentRequest) atEnd(*world) {}
 // valueChanges returns the entries of a case after which it has other values than before.
 func valueChanges(w *world, c *view.CaseDetail) map[int64]bool {
 	changes := map[int64]bool{}
-	var before []casefile.Datum
-	w.fold(c.ID, func(e *casefile.Entry, file *casefile.Case) {
+	var before []journal.FieldValue
+	w.fold(c.ID, func(e *journal.Entry, file *casefile.Case) {
 		changes[e.Seq] = !slices.Equal(before, file.Data)
 		before = slices.Clone(file.Data)
 	})
@@ -47,20 +48,20 @@ func valueChanges(w *world, c *view.CaseDetail) map[int64]bool {
 }
 
 // checkReaction checks that an entry of a parent takes account of the current requests, and of no others.
-func checkReaction(w *world, label string, r *rounds, e *casefile.Entry, changesValues bool) {
+func checkReaction(w *world, label string, r *rounds, e *journal.Entry, changesValues bool) {
 	if q := r.find(e.Child.ID); q != nil {
 		switch {
-		case !r.isHeeded(q) && (e.Kind == casefile.Moved || e.Kind == casefile.NotTaken):
+		case !r.isHeeded(q) && (e.Kind == journal.Moved || e.Kind == journal.NotTaken):
 			w.fail("entry %d of case %s is triggered by %s, which is not current or is in doubt", e.Seq, label, q.label)
 		case q.IsAdvisory() && e.Event == "objected":
 			w.fail("entry %d of case %s follows any child, but an officer chose %s", e.Seq, label, q.label)
-		case !r.isHeeded(q) && changesValues && (e.Kind == casefile.ChildEnded || e.Kind == casefile.Corrected):
+		case !r.isHeeded(q) && changesValues && (e.Kind == journal.ChildEnded || e.Kind == journal.Corrected):
 			w.fail("entry %d of case %s takes a value from %s, which is not current or is in doubt", e.Seq, label, q.label)
-		case !r.isCurrent(q) && e.Kind == casefile.ChildReopened && e.Child.WasActedOn:
+		case !r.isCurrent(q) && e.Kind == journal.ChildReopened && e.Child.WasActedOn:
 			w.fail("entry %d of case %s is put in doubt by %s, which is not current", e.Seq, label, q.label)
 		// The question may have waited behind another correction. It is still due if the request was replaced or recalled
 		// meanwhile, because only a head decides whether the moves that rest on a false answer stand.
-		case !r.isCurrent(q) && e.Kind == casefile.CorrectionRequested && !q.awaitsHead():
+		case !r.isCurrent(q) && e.Kind == journal.CorrectionRequested && !q.awaitsHead():
 			w.fail("entry %d of case %s asks the head about %s, which is not current", e.Seq, label, q.label)
 		}
 	}
@@ -68,7 +69,7 @@ func checkReaction(w *world, label string, r *rounds, e *casefile.Entry, changes
 		w.fail("entry %d of case %s ends the wait for all children, although %s has not answered", e.Seq, label, awaited[0].label)
 	}
 	isRefused := slices.ContainsFunc(r.current(), func(q *inquiry) bool { return q.isObjection() && !q.awaitsHead() })
-	if e.Event == "objected" && isRefused != (e.Kind == casefile.Moved) {
+	if e.Event == "objected" && isRefused != (e.Kind == journal.Moved) {
 		w.fail("entry %d of case %s is %s, but a current request has objected: %t", e.Seq, label, e.Kind, isRefused)
 	}
 }
@@ -107,18 +108,18 @@ func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
 // has no effect if it finds the child ended.
 func isTold(child *view.CaseDetail) bool {
 	var told, hasEnded bool
-	for _, e := range child.Journal {
+	for _, e := range child.History {
 		switch {
 		case e.Outcome != "":
 			hasEnded = true
-		case e.Kind == casefile.Reopened:
+		case e.Kind == journal.Reopened:
 			hasEnded = false
 		}
 
-		if e.Event == casefile.EventParentEnded && !hasEnded {
+		if e.Event == journal.EventParentEnded && !hasEnded {
 			told = true
 		}
-		if e.Event == casefile.EventParentReopened {
+		if e.Event == journal.EventParentReopened {
 			told = false
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,28 +21,28 @@ type custody struct {
 func (x *custody) afterStep(w *world) {
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Outcome == nil }) {
 		c := w.cases[label]
-		if c.Holder == nil || c.Duty == nil && c.Wait == nil {
+		if c.Assignee == nil || c.Duty == nil && c.Wait == nil {
 			w.fail("case %s has no holder, or no duty", label)
 		}
 		units := w.answersFor(c.District).Units
-		i := slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == c.Holder.Unit })
+		i := slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == c.Assignee.Unit })
 		if i < 0 {
-			w.fail("case %s is with %s, which is no unit", label, c.Holder.Unit)
+			w.fail("case %s is with %s, which is no unit", label, c.Assignee.Unit)
 		}
 		able := filter(sortedKeys(units[i].Officers), func(id string) bool {
-			return hasRole(units[i].Officers[id], c.Holder.Role) && !w.hasAskedFor(label, id) // nobody answers their own request
+			return hasRole(units[i].Officers[id], c.Assignee.Role) && !w.hasAskedFor(label, id) // nobody answers their own request
 		})
-		officer := c.Holder.Officer
-		isWronglyStaffed := len(able) == 0 && !c.Holder.Vacant
-		isWronglyVacant := len(able) > 0 && c.Holder.Vacant && !isConfidential(c)
+		officer := c.Assignee.Officer
+		isWronglyStaffed := len(able) == 0 && !c.Assignee.Vacant
+		isWronglyVacant := len(able) > 0 && c.Assignee.Vacant && !isConfidential(c)
 		hasWrongOfficer := officer != nil && !slices.Contains(able, *officer)
 		if isWronglyStaffed || isWronglyVacant || hasWrongOfficer {
-			w.fail("case %s is with %q in %s, vacant: %t; the role is that of %v", label, deref(officer), c.Holder.Unit, c.Holder.Vacant, able)
+			w.fail("case %s is with %q in %s, vacant: %t; the role is that of %v", label, deref(officer), c.Assignee.Unit, c.Assignee.Vacant, able)
 		}
-		for i := x.checked[c.ID]; i < len(c.Journal); i++ {
+		for i := x.checked[c.ID]; i < len(c.History); i++ {
 			checkReturn(w, label, c, i)
 		}
-		x.checked[c.ID] = len(c.Journal)
+		x.checked[c.ID] = len(c.History)
 	}
 }
 
@@ -56,13 +57,13 @@ func hasRole(roles []string, role string) bool {
 
 // checkReturn checks the officer to whom the i-th entry of a case returns it, if it does.
 func checkReturn(w *world, label string, c *view.CaseDetail, i int) {
-	e := &c.Journal[i]
-	if !deref(e.Holder).Returned || e.Kind != casefile.Moved && e.Kind != casefile.Forwarded {
+	e := &c.History[i]
+	if !deref(e.Assignee).Returned || e.Kind != journal.Moved && e.Kind != journal.Forwarded {
 		return
 	}
-	officer := *e.Holder.Officer
-	hasWorkedOnIt := slices.ContainsFunc(c.Journal[:i+1], func(earlier view.Entry) bool {
-		return earlier.Actor == officer || earlier.For == officer || deref(deref(earlier.Holder).Officer) == officer && !earlier.Holder.Returned
+	officer := *e.Assignee.Officer
+	hasWorkedOnIt := slices.ContainsFunc(c.History[:i+1], func(earlier view.Entry) bool {
+		return earlier.Actor == officer || earlier.For == officer || deref(deref(earlier.Assignee).Officer) == officer && !earlier.Assignee.Returned
 	})
 	if !hasWorkedOnIt {
 		w.fail("entry %d returns case %s to %s, who never had it", e.Seq, label, officer)
@@ -84,15 +85,15 @@ func (*custody) atEnd(w *world) {
 
 		// Every second from the receipt to the result is in exactly one span.
 		var covered time.Duration
-		for _, span := range c.Account.Spans {
+		for _, span := range c.Breakdown.Spans {
 			covered += span.To.Sub(span.From)
 		}
 
 		end := w.now
-		if c.Settled != nil {
-			end = *c.Settled
+		if c.Resolved != nil {
+			end = *c.Resolved
 		}
-		start := w.fold(c.ID, func(*casefile.Entry, *casefile.Case) {}).CountsFrom()
+		start := w.fold(c.ID, func(*journal.Entry, *casefile.Case) {}).CountsFrom()
 		if want := end.Truncate(time.Second).Sub(start.Truncate(time.Second)); covered != want {
 			w.fail("in case %s, the spans cover %v of %v", label, covered, want)
 		}
@@ -100,7 +101,7 @@ func (*custody) atEnd(w *world) {
 }
 
 // fold applies the entries of a case in turn, calls visit after each, and returns the case.
-func (w *world) fold(id string, visit func(*casefile.Entry, *casefile.Case)) *casefile.Case {
+func (w *world) fold(id string, visit func(*journal.Entry, *casefile.Case)) *casefile.Case {
 	file := &casefile.Case{}
 	for e, err := range audit.For(w.engine.Operator()).Journal(w.ctx, id, 0) {
 		w.check(err)

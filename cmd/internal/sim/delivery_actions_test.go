@@ -10,7 +10,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -54,21 +54,21 @@ func (s faultyStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 func isDelivery(change store.Change) bool {
 	// The command that reopens a request also records the extension that the request has missed.
 	isReopening := func(record store.Record) bool {
-		_, e, _ := casefile.DecodeEntry(record.Bytes)
-		return e.Kind == casefile.Reopened && e.Actor != casefile.Parent && e.Actor != casefile.Engine
+		_, e, _ := journal.DecodeEntry(record.Bytes)
+		return e.Kind == journal.Reopened && e.Actor != journal.Parent && e.Actor != journal.Engine
 	}
 	if slices.ContainsFunc(change.Entries, isReopening) {
 		return false
 	}
 
 	return slices.ContainsFunc(change.Entries, func(record store.Record) bool {
-		_, e, _ := casefile.DecodeEntry(record.Bytes) // the engine has just encoded it
+		_, e, _ := journal.DecodeEntry(record.Bytes) // the engine has just encoded it
 		switch e.Kind {
-		case casefile.ChildEnded, casefile.ChildReopened, casefile.Notified:
+		case journal.ChildEnded, journal.ChildReopened, journal.Notified:
 			return true
-		case casefile.Opened, casefile.Reopened, casefile.Excluded:
-			return e.Actor == casefile.Parent || e.OpensSuccessor() || e.UndoesTransfer()
-		case casefile.Corrected:
+		case journal.Opened, journal.Reopened, journal.Excluded:
+			return e.Actor == journal.Parent || e.OpensSuccessor() || e.UndoesTransfer()
+		case journal.Corrected:
 			return e.Child.ID != ""
 		}
 		return e.IsFromParent()
@@ -82,7 +82,7 @@ const crossing = " crossing"
 // relative. None is confidential, because a paired run leaves those out.
 func drawDelay(w *world, d dice, s step) (step, bool) {
 	keep := func(o *view.Option) bool {
-		return o.Possible && (isMove(o.Event) || isCorrection(o.Event) || slices.Contains(requestEvents, o.Event))
+		return o.Possible && (isTransition(o.Event) || isCorrection(o.Event) || slices.Contains(requestEvents, o.Event))
 	}
 	tree := shuffled(d, w.caseTree(pick(d, w.parents()...)))
 	if len(tree) < 2 || isConfidential(w.cases[tree[0]]) {
@@ -104,7 +104,7 @@ func drawTransfer(w *world, d dice, s step) (step, bool) {
 
 	s = s.with("fault", pick(d, "", undelivered, unacknowledged, stopped)).with("for", pick(d, "1m", "3h", "49h"))
 	s = s.with(engine.KeyDistrict, other).with("via", d.maybe(3, "page"))
-	return w.drawOption(d, s, label, func(o *view.Option) bool { return o.Possible && o.Event == casefile.EventTransfer })
+	return w.drawOption(d, s, label, func(o *view.Option) bool { return o.Possible && o.Event == journal.EventTransfer })
 }
 
 // delay sends a command, and lets no delivery succeed for a while. The author of a crossing command has not seen the

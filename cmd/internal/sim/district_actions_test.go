@@ -141,7 +141,7 @@ func (w *world) day(days int) string { return w.now.AddDate(0, 0, days).Format(t
 // busyUnits returns the units of ward A that hold a case, or whose officers have sent a write.
 func (w *world) busyUnits() []view.Unit {
 	return filter(w.districts[wardA].Units, func(u view.Unit) bool {
-		return len(w.labelsOf(func(c *view.CaseDetail) bool { return deref(c.Holder).Unit == u.ID })) > 0 ||
+		return len(w.labelsOf(func(c *view.CaseDetail) bool { return deref(c.Assignee).Unit == u.ID })) > 0 ||
 			slices.ContainsFunc(w.sent, func(wr *write) bool { return wr.base == nil && u.Officers[wr.by] != nil })
 	})
 }
@@ -237,7 +237,7 @@ func drawCancellation(w *world, _ dice, s step) (step, bool) {
 
 // cancelPlan cancels the first file that waits for its date.
 func (w *world) cancelPlan(s step) {
-	history := decode[adminview.RegisterHistory](w, w.call(cityAdministrator, http.MethodGet, "/districts/"+wardA+"/history", nil))
+	history := decode[adminview.ConfigLogHistory](w, w.call(cityAdministrator, http.MethodGet, "/districts/"+wardA+"/history", nil))
 	if i := slices.IndexFunc(history.Plans, func(p adminview.Plan) bool { return p.ID != "" }); i >= 0 {
 		w.change(s, http.MethodDelete, "/districts/"+wardA+"/plans/"+history.Plans[i].ID, nil)
 	}

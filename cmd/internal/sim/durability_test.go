@@ -29,7 +29,7 @@ func isSameEntry(a, b view.Entry) bool {
 
 // hasEntry reports whether the journal of a case has an entry.
 func hasEntry(c *view.CaseDetail, e view.Entry) bool {
-	return c != nil && int64(len(c.Journal)) >= e.Seq && isSameEntry(c.Journal[e.Seq-1], e)
+	return c != nil && int64(len(c.History)) >= e.Seq && isSameEntry(c.History[e.Seq-1], e)
 }
 
 func (d *durability) afterStep(w *world) {
@@ -68,7 +68,7 @@ func (d *durability) acknowledge(w *world, wr *write) {
 		}
 		return
 	}
-	d.acknowledged = append(d.acknowledged, acknowledgement{wr, c.District, c.Journal[wr.seq-1]})
+	d.acknowledged = append(d.acknowledged, acknowledgement{wr, c.District, c.History[wr.seq-1]})
 }
 
 // isDeclaredLost reports whether the time of a command lies in the hours that an epoch of its district names as lost.

@@ -182,7 +182,7 @@ func (p *province) auditEachAlone(step) {
 // deafStore has a planted bug: after the founding, ward b never stores a copy of the standard.
 type deafStore struct{ store.Store }
 
-func (s deafStore) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+func (s deafStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
 	if district == "b" && records[0].At.After(begin.AddDate(0, 0, 1)) {
 		return store.ErrUnavailable
 	}

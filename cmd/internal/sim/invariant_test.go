@@ -33,7 +33,7 @@ func newInvariants() map[string]invariant {
 		"agreement":        &agreement{},
 		"custody":          &custody{checked: map[string]int{}},
 		"lateness":         &lateness{},
-		"allowance":        &allowance{},
+		"budget":           &budget{},
 		"acts":             &namedActs{},
 		"hindsight":        &hindsight{},
 		"current-request":  &currentRequest{},

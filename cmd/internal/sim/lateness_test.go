@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -31,24 +32,24 @@ func (l *lateness) afterStep(w *world) {
 		if before == nil || before.ID != after.ID || len(entries) == 0 {
 			continue
 		}
-		has := func(kind casefile.Kind) bool {
+		has := func(kind journal.Kind) bool {
 			return slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Kind == kind })
 		}
 		// A voided duplicate counts nowhere, and a closure or a later receipt may refute a delay.
-		isExcused := has(casefile.Voided) || has(casefile.Lifted) ||
-			after.Journal[len(after.Journal)-1].Calendar != before.Journal[len(before.Journal)-1].Calendar
-		isExcused = isExcused || has(casefile.ReceivedEarlier) && postponesReceipt(w, after.ID, entries[0].Seq)
+		isExcused := has(journal.Voided) || has(journal.Retracted) ||
+			after.History[len(after.History)-1].Calendar != before.History[len(before.History)-1].Calendar
+		isExcused = isExcused || has(journal.ReceivedEarlier) && postponesReceipt(w, after.ID, entries[0].Seq)
 		// An office that reopens its answer takes over the excess that the asker has had since that answer.
-		isPassedToOffice := has(casefile.ChildReopened) && excessOf(after) >= excessOf(before)
+		isPassedToOffice := has(journal.ChildReopened) && overrunOf(after) >= overrunOf(before)
 		isAnyExcused = isAnyExcused || isExcused || isPassedToOffice
 		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
-		if !isExcused && len(before.Account.Shares) > 0 && len(after.Account.Shares) == 0 {
+		if !isExcused && len(before.Breakdown.Shares) > 0 && len(after.Breakdown.Shares) == 0 {
 			w.fail("case %s is no longer late by its account", label)
 		}
 		for _, f := range filter(before.Findings, isLastingDelay) {
 			// A parent that returns to its wait counts its timers again, and records in new entries those that have run
 			// out.
-			isRecounted := has(casefile.Reopened)
+			isRecounted := has(journal.Reopened)
 			isSame := func(g view.Finding) bool {
 				isItsLoop := g.Indicator == "ping-pong" && !g.From.After(f.From)
 				return isItsLoop || isDelay(g) && (isRecounted || !g.To.After(f.To))
@@ -58,7 +59,7 @@ func (l *lateness) afterStep(w *world) {
 			}
 		}
 		if w.step().action() == "migrate" {
-			isMoved := before.StateTitle != after.StateTitle || before.Holder.Unit != after.Holder.Unit
+			isMoved := before.StateTitle != after.StateTitle || before.Assignee.Unit != after.Assignee.Unit
 			if isMoved || before.AnyOverdue && !after.AnyOverdue {
 				w.fail("a migration moves case %s, or makes it punctual", label)
 			}
@@ -73,16 +74,16 @@ func (l *lateness) afterStep(w *world) {
 
 // postponesReceipt reports whether the entry seq of a case, or a later one, corrects a time of receipt to a later one.
 func postponesReceipt(w *world, id string, seq int64) (found bool) {
-	w.fold(id, func(e *casefile.Entry, _ *casefile.Case) {
+	w.fold(id, func(e *journal.Entry, _ *casefile.Case) {
 		found = found || e.Seq >= seq && e.PostponesReceipt()
 	})
 	return found
 }
 
-// excessOf returns the seconds of excess in all steps of a case.
-func excessOf(c *view.CaseDetail) (seconds int64) {
-	for _, row := range c.Account.Steps {
-		seconds += row.ExcessSeconds
+// overrunOf returns the seconds of excess in all steps of a case.
+func overrunOf(c *view.CaseDetail) (seconds int64) {
+	for _, row := range c.Breakdown.Steps {
+		seconds += row.OverrunSeconds
 	}
 	return seconds
 }
@@ -90,8 +91,8 @@ func excessOf(c *view.CaseDetail) (seconds int64) {
 // countLateSteps returns the number of steps in which the accounts of all cases have an excess.
 func countLateSteps(w *world) (n int) {
 	for _, c := range w.cases {
-		for _, row := range c.Account.Steps {
-			if row.Step != nil && row.AllowedSeconds != nil && row.ExcessSeconds > 0 {
+		for _, row := range c.Breakdown.Steps {
+			if row.Step != nil && row.AllowedSeconds != nil && row.OverrunSeconds > 0 {
 				n++
 			}
 		}
@@ -103,8 +104,8 @@ func (*lateness) atEnd(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		c, open := w.readCase(w.cases[label].ID), &casefile.Case{} // open is the case when it last was so
 		last := open
-		var ledger casefile.FirstPromiseLedger
-		w.fold(c.ID, func(e *casefile.Entry, after *casefile.Case) {
+		var ledger casefile.OriginalDueLedger
+		w.fold(c.ID, func(e *journal.Entry, after *casefile.Case) {
 			ledger.Step(after, e)
 			if e.Correction != nil && e.Child.ID == "" && !last.Ended() && hidesLaterDue(&ledger, e, last, after) {
 				w.fail("the later due date in entry %d of case %s is not deducted", e.Seq, label)
@@ -112,7 +113,7 @@ func (*lateness) atEnd(w *world) {
 			if e.Correction != nil && !e.Kind.IsAnnotation() && e.Child.ID == "" { // what a relative passes on is checked there
 				checkCorrection(w, &c, e, open, after)
 			}
-			if e.Kind == casefile.Recomputed && last.Ended() {
+			if e.Kind == journal.Recomputed && last.Ended() {
 				checkRecount(w, label, e, last, after)
 			}
 			if last = after.Clone(); !last.Ended() {
@@ -123,22 +124,22 @@ func (*lateness) atEnd(w *world) {
 }
 
 // hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
-func hidesLaterDue(ledger *casefile.FirstPromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
+func hidesLaterDue(ledger *casefile.OriginalDueLedger, e *journal.Entry, before, after *casefile.Case) bool {
 	was, is := before.Timer("legal"), after.Timer("legal")
 	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
 		return false
 	}
 
-	isOfEntry := func(d casefile.Deduction) bool {
-		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.VouchedBy == casefile.VouchedByOffice
+	isOfEntry := func(d journal.Postponement) bool {
+		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.AttestedBy == journal.AttestedByOffice
 	}
-	return !slices.ContainsFunc(ledger.FirstPromises, func(p casefile.FirstPromise) bool {
-		return slices.ContainsFunc(p.Deductions, isOfEntry)
+	return !slices.ContainsFunc(ledger.OriginalDues, func(p journal.OriginalDue) bool {
+		return slices.ContainsFunc(p.Postponements, isOfEntry)
 	})
 }
 
 // checkRecount checks what a corrected calendar did to the timers of an ended case.
-func checkRecount(w *world, label string, e *casefile.Entry, before, after *casefile.Case) {
+func checkRecount(w *world, label string, e *journal.Entry, before, after *casefile.Case) {
 	if !before.HasLateWork() {
 		w.fail("entry %d recounts case %s, which was never late", e.Seq, label)
 	}
@@ -150,17 +151,17 @@ func checkRecount(w *world, label string, e *casefile.Entry, before, after *case
 }
 
 // checkCorrection checks what an entry that carries out a correction did to the time limits.
-func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, after *casefile.Case) {
+func checkCorrection(w *world, c *view.CaseDetail, e *journal.Entry, before, after *casefile.Case) {
 	label, x := w.labels[c.ID], e.Correction
 	isConfirmed := x.Request > 0 && e.Actor != x.By || x.Alone
 	switch {
-	case !isConfirmed && e.Kind != casefile.Corrected:
+	case !isConfirmed && e.Kind != journal.Corrected:
 		w.fail("no head confirmed entry %d of case %s", e.Seq, label)
-	case after.Ended(), e.PostponesReceipt(), e.Kind == casefile.Reopened && postponesReceipt(w, c.ID, e.TakesBack):
+	case after.Ended(), e.PostponesReceipt(), e.Kind == journal.Reopened && postponesReceipt(w, c.ID, e.TakesBack):
 		return
 	}
 	isBackdated := after.Arrived.Before(before.Arrived) // by this entry or, if it reopens the case, by one after the end
-	for _, name := range []string{"legal", sla.Step} {
+	for _, name := range []string{"legal", sla.StepTimer} {
 		was, is := before.Timer(name), after.Timer(name)
 		if was == nil || is == nil {
 			continue
@@ -171,7 +172,7 @@ func checkCorrection(w *world, c *view.CaseDetail, e *casefile.Entry, before, af
 			w.fail("entry %d of case %s moves the first due date of %s from %v to %v", e.Seq, label, name, was.FirstDue, is.FirstDue)
 		case was.Expired && (isLater || !is.Expired):
 			w.fail("entry %d of case %s gives the expired limit %s more time", e.Seq, label, name)
-		case isLater && (e.Kind != casefile.Corrected || !isConfirmed):
+		case isLater && (e.Kind != journal.Corrected || !isConfirmed):
 			w.fail("entry %d of case %s moves the due date of %s later, unconfirmed", e.Seq, label, name)
 		}
 	}

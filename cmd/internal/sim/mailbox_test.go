@@ -70,8 +70,8 @@ func checkLastMessage(w *world, label string) {
 	}
 	isFalse := claimsResult(last) && c.Outcome == nil && !hasResult(c)
 	// A restore sends the status of open cases only.
-	isUntold := !claimsResult(last) && hasResult(c) && (c.Outcome == nil || last.index > w.restored || w.restored < 0)
-	if !isFalse && !isUntold {
+	isUnnotified := !claimsResult(last) && hasResult(c) && (c.Outcome == nil || last.index > w.restored || w.restored < 0)
+	if !isFalse && !isUnnotified {
 		return
 	}
 	switch n := w.readCase(c.ID).ApplicantNotification; {

@@ -66,7 +66,7 @@ func (m *mirror) atEnd(w *world) {
 	since := w.times[added.index]
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.District == wardA && !isConfidential(c) && c.At.After(since) }) {
 		c := w.cases[label]
-		if known, last := latest[c.ID].Entry, c.Journal[len(c.Journal)-1]; known.Seq == 0 || known.Seq < last.Seq && hasEntry(c, known) {
+		if known, last := latest[c.ID].Entry, c.History[len(c.History)-1]; known.Seq == 0 || known.Seq < last.Seq && hasEntry(c, known) {
 			w.fail("the receiver has missed entry %d of case %s", last.Seq, label)
 		}
 	}

@@ -88,7 +88,7 @@ func (w *world) caseTree(label string) []string {
 
 func drawMisstep(w *world, d dice, s step) (step, bool) {
 	s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool {
-		return o.Possible && isMove(o.Event) && o.Event != engine.TakeBack
+		return o.Possible && isTransition(o.Event) && o.Event != engine.TakeBack
 	})
 	return s.with("for", pick(d, "1m", "5m", "2h")), ok && len(w.mistakes) < maxMistakes
 }
@@ -97,7 +97,7 @@ func drawMisstep(w *world, d dice, s step) (step, bool) {
 // case reopened. Some moves cannot be undone by design, such as those that issue a slip. They simply stand.
 func (w *world) misstep(s step) {
 	label := s.get("case")
-	unit := deref(deref(w.cases[label]).Holder).Unit
+	unit := deref(deref(w.cases[label]).Assignee).Unit
 	isDisputed := slices.ContainsFunc(w.caseTree(label), func(relative string) bool { return w.cases[relative].Pending != nil })
 	if w.flawless == w.index || isDisputed || deref(w.cases[label]).Outcome != nil || !w.do(s) {
 		w.pass(s.duration("for"))
@@ -154,7 +154,7 @@ func (w *world) misentry(s step) {
 	}
 	switch {
 	case !w.do(correction):
-		if w.lacksHead(label, deref(w.cases[label].Holder).Unit) {
+		if w.lacksHead(label, deref(w.cases[label].Assignee).Unit) {
 			return
 		}
 		m.obstacle = "the correction is refused"

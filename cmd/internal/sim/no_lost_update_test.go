@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -43,7 +43,7 @@ func checkBase(w *world, wr *write) {
 	case wr.step.action() == "erase": // it is bare, and means "on the current state"
 		return
 	}
-	for _, e := range wr.seen.Journal {
+	for _, e := range wr.seen.History {
 		if e.Actor != "" && !hasEntry(c, e) {
 			w.fail("case %s accepts %q, which was prepared on a history that is lost", wr.label, wr.step)
 		}
@@ -52,8 +52,8 @@ func checkBase(w *world, wr *write) {
 	if event := wr.step.get("event"); slices.Contains(leadingEvents, event) || event == engine.Exclude || event == engine.Admit {
 		return
 	}
-	for _, e := range c.Journal[:wr.seq-1] {
-		if !hasEntry(wr.seen, e) && (e.Kind.ChangesState() || e.Kind == casefile.Corrected) {
+	for _, e := range c.History[:wr.seq-1] {
+		if !hasEntry(wr.seen, e) && (e.Kind.ChangesState() || e.Kind == journal.Corrected) {
 			w.fail("case %s accepts %q, whose author had not seen entry %d (%s)", wr.label, wr.step, e.Seq, e.Kind)
 		}
 	}

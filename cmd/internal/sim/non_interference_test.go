@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -28,10 +28,10 @@ func (n *nonInterference) afterStep(w *world) {
 	for _, label := range w.labelsOf(isConfidential) {
 		for _, e := range w.newEntries(label) {
 			switch {
-			case e.Kind == casefile.Admitted:
+			case e.Kind == journal.Admitted:
 				n.insiders[e.Officer] = true
-			case e.Kind == casefile.Opened, e.Handover != nil && e.Kind != casefile.Reorganised:
-				n.admitUnit(ward, e.Holder)
+			case e.Kind == journal.Opened, e.Handover != nil && e.Kind != journal.Reorganised:
+				n.admitUnit(ward, e.Assignee)
 			}
 		}
 	}
@@ -52,8 +52,8 @@ func (n *nonInterference) afterStep(w *world) {
 }
 
 // admitUnit makes insiders of those who have the role in which a confidential case has reached their unit.
-func (n *nonInterference) admitUnit(ward *view.District, holder *view.Holder) {
-	for _, name := range staffOf(ward, holder.Role) {
+func (n *nonInterference) admitUnit(ward *view.District, assignee *view.Assignee) {
+	for _, name := range staffOf(ward, assignee.Role) {
 		n.insiders[name] = true
 	}
 }
@@ -65,7 +65,7 @@ var incidental = regexp.MustCompile(strings.Join([]string{
 }, "|"))
 
 // revealsLogSize reports whether an address shows how long the log is. The guide says that gaps remain visible.
-func revealsLogSize(address string) bool { return strings.HasSuffix(address, "/seal") }
+func revealsLogSize(address string) bool { return strings.HasSuffix(address, "/checkpoint") }
 
 func (n *nonInterference) atEnd(w *world) {
 	var secret []string

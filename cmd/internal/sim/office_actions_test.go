@@ -6,11 +6,12 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // requestEvents are the built-in events of the action "request".
-var requestEvents = []string{casefile.EventRequestAsk, casefile.EventRequestExtend, casefile.EventRequestRecall}
+var requestEvents = []string{journal.EventRequestAsk, journal.EventRequestExtend, journal.EventRequestRecall}
 
 // declaredRequests are the names of the requests that the town's procedures declare. Any other name asks for advice.
 var declaredRequests = []string{"fire", "roads", "land", "water", "at_ward", "at_registry"}
@@ -48,7 +49,7 @@ func drawOfficeWork(w *world, d dice, s step) (step, bool) {
 // drawDue draws the number of days until the date of a request, or "" if the procedure gives that request its limit.
 func drawDue(d dice, s step) string {
 	isDeclared := slices.Contains(declaredRequests, s.get(engine.KeyRequest))
-	if isDeclared && s.get("event") == casefile.EventRequestAsk {
+	if isDeclared && s.get("event") == journal.EventRequestAsk {
 		return ""
 	}
 	return pick(d, "1", "3", "21")
@@ -59,7 +60,7 @@ func (w *world) isAskedOfGuard(c *view.CaseDetail) (hasHeld bool) {
 	if c.District != wardA || !strings.Contains(c.Procedure, "--advisory") {
 		return false
 	}
-	w.fold(c.ID, func(_ *casefile.Entry, file *casefile.Case) { hasHeld = hasHeld || file.Holder.Unit == "guard" })
+	w.fold(c.ID, func(_ *journal.Entry, file *casefile.Case) { hasHeld = hasHeld || file.Assignee.Unit == "guard" })
 	return hasHeld
 }
 

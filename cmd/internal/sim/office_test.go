@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -11,14 +11,14 @@ import (
 // both.
 type office struct{}
 
-// officeMoves are the moves by which a certificate goes on from its states at other offices.
-var officeMoves = map[string]string{"at_ward": "posted", "at_registry": "registered"}
+// officeTransitions are the moves by which a certificate goes on from its states at other offices.
+var officeTransitions = map[string]string{"at_ward": "posted", "at_registry": "registered"}
 
 func (*office) afterStep(w *world) {
 	if w.isUnapproved { // nothing is delivered
 		return
 	}
-	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return officeMoves[c.State] != "" && c.Outcome == nil }) {
+	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return officeTransitions[c.State] != "" && c.Outcome == nil }) {
 		checkOffice(w, label)
 	}
 }
@@ -27,7 +27,7 @@ func (*office) atEnd(*world) {}
 
 func checkOffice(w *world, label string) {
 	c := w.cases[label]
-	shown := deref(deref(c.Holder.Office).Request)
+	shown := deref(deref(c.Assignee.Office).Request)
 
 	// The requests' own journals say which are open. One that its office has reopened to correct an answer asks for no
 	// work, unless the case has returned to it.
@@ -37,7 +37,7 @@ func checkOffice(w *world, label string) {
 		if child.Name != c.State || own == nil || own.Outcome != nil {
 			continue
 		}
-		wasReopened := slices.ContainsFunc(own.Journal, func(e view.Entry) bool { return e.Kind == casefile.Reopened })
+		wasReopened := slices.ContainsFunc(own.History, func(e view.Entry) bool { return e.Kind == journal.Reopened })
 		if !wasReopened || own.Number == shown {
 			open = append(open, own.Number)
 		}
@@ -48,7 +48,7 @@ func checkOffice(w *world, label string) {
 		w.fail("case %s has the open requests %v for one step", label, open)
 	case len(open) == 1 && open[0] != shown, len(open) == 0 && shown != "":
 		w.fail("case %s shows the request %q, but the open ones are %v", label, shown, open)
-	case c.Suspended || c.Holder.Vacant: // nobody can move it
+	case c.Suspended || c.Assignee.Vacant: // nobody can move it
 	case canDeskAct(w, c) != (len(open) == 0):
 		w.fail("case %s has the open requests %v, and its desk can act: %t", label, open, len(open) > 0)
 	}
@@ -57,11 +57,11 @@ func checkOffice(w *world, label string) {
 // canDeskAct reports whether an officer of a case's own district can make the move of the office at which it is.
 func canDeskAct(w *world, c *view.CaseDetail) bool {
 	district := w.answersFor(c.District)
-	officers := staffOf(district, c.Holder.Role)
+	officers := staffOf(district, c.Assignee.Role)
 	for _, leave := range district.Leave {
 		officers = append(officers, nameOf(district.District, leave.Substitute))
 	}
 
-	isOfficeMove := func(o view.Option) bool { return o.Possible && o.Event == officeMoves[c.State] }
-	return slices.ContainsFunc(officers, func(name string) bool { return slices.ContainsFunc(w.options(name, c), isOfficeMove) })
+	isOfficeTransition := func(o view.Option) bool { return o.Possible && o.Event == officeTransitions[c.State] }
+	return slices.ContainsFunc(officers, func(name string) bool { return slices.ContainsFunc(w.options(name, c), isOfficeTransition) })
 }

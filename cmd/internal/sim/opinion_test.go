@@ -38,7 +38,7 @@ func checkQuestion(w *world, parent, request *view.CaseDetail, name string) {
 	}
 
 	var asked string
-	for _, e := range parent.Journal {
+	for _, e := range parent.History {
 		if e.HasReason && slices.ContainsFunc(e.Children, func(made view.Child) bool { return made.Name == name }) {
 			asked = e.ReasonText
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -63,7 +63,7 @@ func (w *world) manageWebhook(s step) {
 		w.setWebhook(s, "/webhooks", map[string]any{})
 	case hook == nil:
 	case do == "move":
-		w.receiver.update(func() { w.receiver.moves++ })
+		w.receiver.update(func() { w.receiver.transitions++ })
 		w.setWebhook(s, "/webhooks/"+hook.ID+"/change", map[string]any{"new_secret": true})
 	case do == "retry":
 		w.change(s, http.MethodPost, "/webhooks/"+hook.ID+"/retry?district="+wardA, nil)
@@ -97,17 +97,17 @@ func (w *world) recoverPeers(s step) {
 	w.manageWebhook(s.with("do", "retry"))
 }
 
-// takeSeals makes the witness take a seal of each district. A seal may contradict the last one only after a restore.
-func (w *world) takeSeals(step) {
-	for _, district := range decode[audit.SealedLogs](w, w.call(anonymous, http.MethodGet, "/seals", nil)).Districts {
+// takeCheckpoints makes the witness take a seal of each district. A seal may contradict the last one only after a restore.
+func (w *world) takeCheckpoints(step) {
+	for _, district := range decode[audit.CheckpointedLogs](w, w.call(anonymous, http.MethodGet, "/checkpoints", nil)).Districts {
 		last, err := w.witness.Last(district)
 		w.check(err)
-		address := fmt.Sprintf("/districts/%s/seal?since=%d&register_since=%d", district, last.Log.N, last.Register.N)
-		sent := decode[audit.Seal](w, w.call(anonymous, http.MethodGet, address, nil))
-		taken, err := seal.Parse(sent.Signed)
+		address := fmt.Sprintf("/districts/%s/checkpoint?since=%d&config_log_since=%d", district, last.Log.N, last.ConfigLog.N)
+		sent := decode[audit.Checkpoint](w, w.call(anonymous, http.MethodGet, address, nil))
+		taken, err := checkpoint.Parse(sent.Signed)
 		w.check(err)
-		kept, err := w.witness.Keep(seal.Kept{Seal: taken, Received: w.now}, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof})
-		if w.check(err); kept.Status == seal.StatusContradicts && taken.Epoch == last.Epoch {
+		kept, err := w.witness.Keep(checkpoint.Kept{Signed: taken, Received: w.now}, &checkpoint.Consistency{Log: sent.Proof, ConfigLog: sent.ConfigLogProof})
+		if w.check(err); kept.Status == checkpoint.StatusContradicts && taken.Epoch == last.Epoch {
 			w.fail("the seal of %s contradicts the last one: %s", district, kept.Message.EN)
 		}
 	}

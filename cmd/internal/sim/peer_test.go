@@ -157,12 +157,12 @@ type receiver struct {
 
 	mu   sync.Mutex
 	mode mode
-	// moves counts how often it has moved to another path. Earlier paths are down.
-	moves   int
-	secrets []string
-	posts   []post
-	latest  map[string]view.Event // by case id
-	epochs  map[string]string     // the latest that it knows, by district
+	// transitions counts how often it has moved to another path. Earlier paths are down.
+	transitions int
+	secrets     []string
+	posts       []post
+	latest      map[string]view.Event // by case id
+	epochs      map[string]string     // the latest that it knows, by district
 }
 
 // post is a request that the receiver got in the step with an index.
@@ -186,7 +186,7 @@ func (r *receiver) update(f func()) {
 	f()
 }
 
-func (r *receiver) address() string { return fmt.Sprint(r.URL, "/hook/", r.moves) }
+func (r *receiver) address() string { return fmt.Sprint(r.URL, "/hook/", r.transitions) }
 
 // postsIn returns the posts of a step.
 func (r *receiver) postsIn(index int) (posts []post) {
@@ -258,7 +258,7 @@ func (r *receiver) beginEpoch(epoch view.Event, isNext bool) {
 		}
 		delete(r.latest, id)
 		if c, err := r.w.engine.Operator().Case(r.w.ctx, id); err == nil { // a case does not say its position, so every epoch may lose it
-			r.latest[id] = view.Event{District: e.District, Case: id, Epoch: epoch.Epoch, Position: math.MaxInt64, Entry: c.Journal[len(c.Journal)-1]}
+			r.latest[id] = view.Event{District: e.District, Case: id, Epoch: epoch.Epoch, Position: math.MaxInt64, Entry: c.History[len(c.History)-1]}
 		}
 	}
 }

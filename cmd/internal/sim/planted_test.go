@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // Each invariant about other offices accepts an honest run, and notices a fault that is planted in what it has observed.
@@ -35,7 +35,7 @@ delay fault=undelivered for=49h case=1.2 by=chi event=correction.reopen crossing
 		}},
 		{"the desk cannot act without a request", "office", atWard, "its desk can act: false", func(w *world) {
 			delete(w.cases, "1.2")
-			w.cases["1"].Holder.Office.Request = nil
+			w.cases["1"].Assignee.Office.Request = nil
 		}},
 		{"a question reaches an earlier request", "opinion", askedNow, "shows the question", func(w *world) {
 			w.cases["1.1"].Question = w.cases["1.2"].Question
@@ -47,22 +47,22 @@ delay fault=undelivered for=49h case=1.2 by=chi event=correction.reopen crossing
 		{"a transferred case reopens", "transfer", sentAway, "is open beside", func(w *world) { w.cases["1"].Outcome = nil }},
 		{"the facts require more", "required-opinion", signed, "opinion fire", func(w *world) { w.cases["1"].Values["floors"] = "3" }},
 		{"an opinion is never opened", "required-opinion", signed, "opinion water", func(w *world) { delete(w.cases, "1.1") }},
-		{"a punctual step is charged", "allowance", atWard, "has an excess", func(w *world) {
-			w.cases["1.1"].Account.Steps[0].ExcessSeconds = 1
+		{"a punctual step is charged", "budget", atWard, "has an excess", func(w *world) {
+			w.cases["1.1"].Breakdown.Steps[0].OverrunSeconds = 1
 		}},
 		{"a reopened answer hides an excess", "lateness", reopened, "lowers the number of late steps", func(w *world) {
 			w.invariants["lateness"].(*lateness).lateSteps++ // as before the last step
-			for i := range w.cases["1"].Account.Steps {
-				w.cases["1"].Account.Steps[i].ExcessSeconds = 0
+			for i := range w.cases["1"].Breakdown.Steps {
+				w.cases["1"].Breakdown.Steps[i].OverrunSeconds = 0
 			}
 		}},
 		{"a limit runs on", "silence", silent, "within a suspension", func(w *world) {
 			w.cases["1.1"].Ended = new(begin.Add(32 * time.Hour))
 		}},
 		{"a suspension never arrives", "silence", silent, "only 0 of 1", func(w *world) {
-			for i, e := range w.cases["1.1"].Journal {
-				if e.Kind == casefile.Suspended {
-					w.cases["1.1"].Journal[i].Event = ""
+			for i, e := range w.cases["1.1"].History {
+				if e.Kind == journal.Suspended {
+					w.cases["1.1"].History[i].Event = ""
 				}
 			}
 		}},

@@ -12,8 +12,8 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -35,7 +35,7 @@ var errOwnStatement = errors.New("the program's own statement fails")
 // sendEmbedded carries out the command of a write in the program, and answers as the API would. By the time of a
 // repeat, the program has switched all built-in events off.
 func (w *world) sendEmbedded(wr *write) response {
-	builtins := slices.DeleteFunc(casefile.BuiltinEvents(), func(event string) bool { return event == wr.step.get("off") || wr.first != nil })
+	builtins := slices.DeleteFunc(journal.BuiltinEvents(), func(event string) bool { return event == wr.step.get("off") || wr.first != nil })
 	attachments, err := newApp(w.database()).Attachments(w.database())
 	w.check(err)
 	eng, err := engine.Open(w.ctx, engine.Config{
@@ -47,7 +47,7 @@ func (w *world) sendEmbedded(wr *write) response {
 	client, rowsBefore := eng.As(who), w.programRows()
 	w.reseed(wr.method + wr.path)
 	result, err := client.Do(w.ctx, wr.seen.ID, engine.Command{
-		ID: wr.header["Idempotency-Key"], Base: wr.seen.Base, Event: sent.Event, For: sent.For,
+		ID: wr.header["Idempotency-Key"], IfMatch: wr.seen.ETag, Event: sent.Event, For: sent.For,
 		Input: sent.Input,
 		InTx: func(ctx context.Context, tx *sql.Tx) error {
 			_, err := tx.ExecContext(ctx, `create table if not exists program_row (step integer); insert into program_row values (?)`, w.index)
@@ -58,7 +58,7 @@ func (w *world) sendEmbedded(wr *write) response {
 		},
 	})
 
-	isOff := !slices.Contains(builtins, sent.Event) && !casefile.BuiltinTitle(sent.Event).IsZero() &&
+	isOff := !slices.Contains(builtins, sent.Event) && !journal.BuiltinTitle(sent.Event).IsZero() &&
 		!slices.Contains([]string{engine.Resume, engine.Confirm, engine.Decline}, sent.Event)
 	isNew, added := err == nil && !result.Replayed, w.programRows()-rowsBefore
 	switch {

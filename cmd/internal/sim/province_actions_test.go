@@ -136,7 +136,7 @@ func (p *province) actOnWards(s step, change func() error) error {
 
 // countDecisions counts the province's records, except those with which it merely notes its own standard.
 func (p *province) countDecisions() (count int) {
-	for record, err := range p.disk.Register(p.ctx, keeper, 0) {
+	for record, err := range p.disk.ConfigLog(p.ctx, keeper, 0) {
 		p.check(err)
 		if record.Kind != "copy" {
 			count++

@@ -191,7 +191,7 @@ func (w *world) deliver(wr *write) {
 	} else if wr.path == applicationPath {
 		wr.caseID, wr.seq = w.readCase(decode[struct{ Number string }](w, got).Number).ID, 1
 	} else {
-		answer := decode[view.Answer](w, got)
+		answer := decode[view.CommandResult](w, got)
 		wr.caseID, wr.seq, wr.isReplay = answer.ID, answer.Entry.Seq, answer.Replayed
 	}
 	if _, ok := w.labels[wr.caseID]; !ok {

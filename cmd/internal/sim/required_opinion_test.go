@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -16,7 +16,7 @@ type requiredOpinion struct{}
 func (*requiredOpinion) afterStep(w *world) {
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "certificate" && c.State == "done" }) {
 		// Later on, a correction may change the facts.
-		isSigned := slices.ContainsFunc(w.newEntries(label), func(e view.Entry) bool { return e.Kind == casefile.Moved && e.To == "done" })
+		isSigned := slices.ContainsFunc(w.newEntries(label), func(e view.Entry) bool { return e.Kind == journal.Moved && e.To == "done" })
 		if !isSigned || w.isUnapproved { // a database that is not approved opens no request
 			continue
 		}

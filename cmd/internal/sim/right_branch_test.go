@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // rightBranch: a case whose value is corrected beforehand reaches no result without the steps that the right value
@@ -13,10 +14,10 @@ type rightBranch struct{}
 func (*rightBranch) afterStep(*world) {}
 
 func (*rightBranch) atEnd(w *world) {
-	isSignature := func(made casefile.Tally) bool { return made.Name == "sign" }
+	isSignature := func(made journal.Tally) bool { return made.Name == "sign" }
 	for _, label := range sortedKeys(w.cases) {
-		w.fold(w.cases[label].ID, func(e *casefile.Entry, after *casefile.Case) {
-			isIssued := after.Procedure == "permit" && e.Kind == casefile.Moved && e.To == "done"
+		w.fold(w.cases[label].ID, func(e *journal.Entry, after *casefile.Case) {
+			isIssued := after.Procedure == "permit" && e.Kind == journal.Moved && e.To == "done"
 			isSigned := slices.ContainsFunc(after.EventCounts, isSignature)
 			if floors := after.Value("floors").Int; isIssued && floors >= 2 && !isSigned {
 				w.fail("case %s has its result for %d floors, although nobody has signed it", label, floors)

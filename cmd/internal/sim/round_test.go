@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // inquiry is a request to another office, which is a child case, as the journals tell of it.
 type inquiry struct {
-	casefile.ChildRequest
+	journal.ChildRequest
 	label string
 	// asked is the parent's entry that made the request, and ended is the one that recorded its end, or 0.
 	asked, ended int64
@@ -30,7 +30,7 @@ type inquiry struct {
 	wasReopenedLate bool
 }
 
-func (q *inquiry) isRecalled() bool { return q.ending.Actor == casefile.Parent }
+func (q *inquiry) isRecalled() bool { return q.ending.Actor == journal.Parent }
 
 func (q *inquiry) isSilent() bool { return q.ending.Event == "silence" }
 
@@ -58,7 +58,7 @@ type rounds struct {
 	visits  []int64
 	version int
 	// office is the other office at which the parent is, or zero.
-	office casefile.Office
+	office journal.Office
 	// pending is the request about which the head was last asked, or nil if the last correction was another.
 	pending *inquiry
 }
@@ -69,7 +69,7 @@ func (w *world) parents() []string {
 }
 
 // readRounds builds the model of a parent. It calls check with each entry, and with the model as it was before that entry.
-func (w *world) readRounds(label string, check func(*rounds, *casefile.Entry)) *rounds {
+func (w *world) readRounds(label string, check func(*rounds, *journal.Entry)) *rounds {
 	r := &rounds{}
 	for e, err := range audit.For(w.engine.Operator()).Journal(w.ctx, w.cases[label].ID, 0) {
 		w.check(err)
@@ -79,31 +79,31 @@ func (w *world) readRounds(label string, check func(*rounds, *casefile.Entry)) *
 	return r
 }
 
-func (r *rounds) apply(w *world, e *casefile.Entry) {
+func (r *rounds) apply(w *world, e *journal.Entry) {
 	switch q := r.find(e.Child.ID); e.Kind {
-	case casefile.Opened:
+	case journal.Opened:
 		r.version = e.Opening.Version
-	case casefile.Migrated:
+	case journal.Migrated:
 		r.version = e.Migration.Version
-	case casefile.TakenBack, casefile.Reopened:
+	case journal.TakenBack, journal.Reopened:
 		r.undoFrom(e.TakesBack)
-	case casefile.CorrectionRequested:
+	case journal.CorrectionRequested:
 		r.pending = q
-	case casefile.CorrectionDeclined:
+	case journal.CorrectionDeclined:
 		if r.pending != nil {
 			r.pending.isDeclined = true
 		}
-	case casefile.RequestChanged:
-		if e.Event == casefile.EventRequestRecall {
+	case journal.RequestChanged:
+		if e.Event == journal.EventRequestRecall {
 			q.isWithdrawn = true
 		}
-	case casefile.ChildEnded:
+	case journal.ChildEnded:
 		q.ended = e.Seq
 		q.outcome = e.Child.Outcome
 		if e.Child.Seq > 0 { // a child that could not be opened has no journal
-			q.ending = w.cases[q.label].Journal[e.Child.Seq-1]
+			q.ending = w.cases[q.label].History[e.Child.Seq-1]
 		}
-	case casefile.ChildReopened:
+	case journal.ChildReopened:
 		if e.Child.WasActedOn && q.doubted == 0 {
 			q.doubted = q.ended
 		}
@@ -111,7 +111,7 @@ func (r *rounds) apply(w *world, e *casefile.Entry) {
 		q.undoEnding()
 	}
 	r.dropReplacedSteps(e)
-	r.office = e.Holder.Office
+	r.office = e.Assignee.Office
 	if e.Kind.ChangesState() {
 		r.visits = append(r.visits, e.Seq)
 	}
@@ -122,14 +122,14 @@ func (r *rounds) apply(w *world, e *casefile.Entry) {
 
 // dropReplacedSteps drops the requests for the steps of the current visit if an entry takes those from their office: it
 // moves the case on before they are done, names another office, or asks for them again.
-func (r *rounds) dropReplacedSteps(e *casefile.Entry) {
+func (r *rounds) dropReplacedSteps(e *journal.Entry) {
 	steps := filter(r.inquiries, func(q *inquiry) bool { return q.IsSteps && r.isOfThisVisit(q) })
 	isOpen := slices.ContainsFunc(steps, func(q *inquiry) bool { return r.isCurrent(q) && q.ended == 0 })
-	asksForSteps := slices.ContainsFunc(e.ChildRequests, func(request casefile.ChildRequest) bool { return request.IsSteps })
+	asksForSteps := slices.ContainsFunc(e.ChildRequests, func(request journal.ChildRequest) bool { return request.IsSteps })
 
 	movesOn := e.Kind.ChangesState() && e.Outcome == "" && isOpen
-	changesOffice := e.Kind == casefile.Stayed && e.Holder.Office != r.office
-	asksAgain := e.Kind == casefile.RequestChanged && asksForSteps
+	changesOffice := e.Kind == journal.Stayed && e.Assignee.Office != r.office
+	asksAgain := e.Kind == journal.RequestChanged && asksForSteps
 	for _, q := range steps {
 		q.isDropped = q.isDropped || movesOn || changesOffice || asksAgain
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -31,11 +31,11 @@ func (*silence) atEnd(*world) {}
 
 // suspensionsOf returns the suspensions in the journal of a case.
 func suspensionsOf(w *world, c *view.CaseDetail) (all []suspension) {
-	endings := []casefile.Kind{casefile.Resumed, casefile.TakenBack, casefile.Reopened, casefile.Moved, casefile.Voided}
+	endings := []journal.Kind{journal.Resumed, journal.TakenBack, journal.Reopened, journal.Moved, journal.Voided}
 	isSuspended := false
-	for _, e := range c.Journal {
+	for _, e := range c.History {
 		switch {
-		case e.Kind == casefile.Suspended:
+		case e.Kind == journal.Suspended:
 			all = append(all, suspension{from: e.At, to: w.now})
 			isSuspended = true
 		case isSuspended && slices.Contains(endings, e.Kind):
@@ -65,8 +65,8 @@ func checkSilence(w *world, label string, suspensions []suspension) {
 	}
 
 	// A request that has answered or was recalled is not told, so one that was reopened may have missed a suspension.
-	wasReopened := slices.ContainsFunc(request.Journal, func(e view.Entry) bool { return e.Kind == casefile.Reopened })
-	heard := filter(request.Journal, func(e view.Entry) bool { return e.Event == casefile.EventParentSuspended })
+	wasReopened := slices.ContainsFunc(request.History, func(e view.Entry) bool { return e.Kind == journal.Reopened })
+	heard := filter(request.History, func(e view.Entry) bool { return e.Event == journal.EventParentSuspended })
 	if len(heard) < sent && !wasReopened {
 		w.fail("the silence of %s counts, although it has heard of only %d of %d suspensions", label, len(heard), sent)
 	}

@@ -92,19 +92,19 @@ func checkOverviewPage(w *world, ward string, behind func(query string) []string
 			number, _ := url.PathUnescape(row[1])
 			listed = append(listed, number)
 		}
-		if strings.Contains(query, "circulating") { // this filter keeps the confidential cases, which are in no figure
+		if strings.Contains(query, "looping") { // this filter keeps the confidential cases, which are in no figure
 			listed = filter(listed, func(number string) bool {
 				return len(w.labelsOf(func(c *view.CaseDetail) bool { return c.Number == number && isConfidential(c) })) == 0
 			})
 		}
-		if strings.Contains(query, "excess_in") { // the figure is an amount of time
+		if strings.Contains(query, "overrun_in") { // the figure is an amount of time
 			if len(listed) == 0 {
 				w.fail("a figure of the overview's page is not a count of its cases: %s has excess and opens no case", query)
 			}
 			continue
 		}
 		slices.Sort(listed)
-		isCounted := !regexp.MustCompile(`\b(on_time_in|passed_in|missed_in|received_in|found_in|circulating|pending|pending_after)=`).MatchString(query)
+		isCounted := !regexp.MustCompile(`\b(on_time_in|passed_in|missed_in|received_in|found_in|looping|pending|pending_after)=`).MatchString(query)
 		if link[2] != strconv.Itoa(len(listed)) || isCounted && !slices.Equal(listed, behind(query)) {
 			w.fail("a figure of the overview's page is not a count of its cases: %s is %s and opens %q, for %q", query, link[2], listed, behind(query))
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,10 +21,10 @@ func (*transfer) afterStep(w *world) {
 	for _, label := range sortedKeys(w.cases) {
 		c := w.cases[label]
 		successors := w.labelsOf(func(next *view.CaseDetail) bool {
-			isByEngine := next.Journal[0].Actor == casefile.Engine && len(next.Trail) > 0
-			return isByEngine && next.Trail[len(next.Trail)-1].Number == c.Number
+			isByEngine := next.History[0].Actor == journal.Engine && len(next.EarlierCases) > 0
+			return isByEngine && next.EarlierCases[len(next.EarlierCases)-1].Number == c.Number
 		})
-		wasOpen := func(label string) bool { return w.cases[label].Journal[0].Holder != nil }
+		wasOpen := func(label string) bool { return w.cases[label].History[0].Assignee != nil }
 
 		switch {
 		case c.Outcome == nil && len(successors) > 0:
@@ -39,7 +40,7 @@ func (*transfer) atEnd(*world) {}
 // labelSuccessor gives a new case the label of the one that was transferred, if any, followed by "t". Its values are
 // copies, which outlive their erasure from the earlier case.
 func (w *world) labelSuccessor(id string) {
-	w.fold(id, func(e *casefile.Entry, _ *casefile.Case) {
+	w.fold(id, func(e *journal.Entry, _ *casefile.Case) {
 		if !e.OpensSuccessor() {
 			return
 		}

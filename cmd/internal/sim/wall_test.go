@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -20,10 +20,10 @@ func (*wall) afterStep(w *world) {
 		c, entries := w.cases[label], w.newEntries(label)
 		for i, e := range entries {
 			home, _, isElsewhere := strings.Cut(e.Actor, ":")
-			if !isElsewhere || e.Kind == casefile.Admitted {
+			if !isElsewhere || e.Kind == journal.Admitted {
 				continue
 			}
-			if home != c.TakenInBy || e.Kind != casefile.Opened && !casefile.BuiltinTitle(e.Event).IsZero() {
+			if home != c.TakenInBy || e.Kind != journal.Opened && !journal.BuiltinTitle(e.Event).IsZero() {
 				w.fail("%s sends %s to case %s, which %q took in", e.Actor, e.Event, label, c.TakenInBy)
 			}
 			if before := w.before[label]; i == 0 && before != nil && before.ID == c.ID && deref(before.WaitsFor) != string(procedure.WaitsForApplicant) {

@@ -55,7 +55,7 @@ type world struct {
 	mail     *mailServer
 	receiver *receiver
 	worker   mode
-	witness  folder.Seals
+	witness  folder.Checkpoints
 	// fault is that of the deliveries between cases. Only a step "delay" has one.
 	fault fault
 
@@ -133,7 +133,7 @@ func newEmptyWorld(t *testing.T) *world {
 	}
 	w := &world{
 		t: t, ctx: t.Context(), folder: dir, now: begin, index: -1, flawless: -1, restored: -1,
-		witness: folder.Seals(filepath.Join(dir, "seals")), draws: map[string]int{}, labels: map[string]string{},
+		witness: folder.Checkpoints(filepath.Join(dir, "seals")), draws: map[string]int{}, labels: map[string]string{},
 		sessions: map[string]string{}, held: map[string]*write{}, refiled: map[string]bool{}, looks: map[int][]glance{},
 		invariants: map[string]invariant{},
 	}
@@ -366,9 +366,9 @@ func (w *world) newEntries(label string) []view.Entry {
 	case w.restored == w.index:
 		return nil
 	case before.ID != after.ID:
-		return after.Journal
+		return after.History
 	}
-	return after.Journal[min(len(before.Journal), len(after.Journal)):]
+	return after.History[min(len(before.History), len(after.History)):]
 }
 
 func isConfidential(c *view.CaseDetail) bool { return c.Procedure == "complaint" }

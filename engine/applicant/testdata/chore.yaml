@@ -11,6 +11,6 @@ states:
     owner: clerk
     duty: Do it
     within: 1 working day
-    moves:
+    transitions:
       finish: {title: Finish, to: finished}
   finished: {title: Finished, outcome: done}

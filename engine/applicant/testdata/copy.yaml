@@ -11,6 +11,6 @@ states:
     owner: clerk
     duty: Certify the copy
     within: 1 working day
-    moves:
+    transitions:
       certify: {title: Certify, issues: result, to: certified}
   certified: {title: Certified, outcome: done}

@@ -12,6 +12,6 @@ states:
     owner: surveyor
     duty: Enter the stall
     within: 5 working days
-    moves:
+    transitions:
       finish: {title: Finish, needs: ["signed?"], issues: result, to: entered}
   entered: {title: Entered, outcome: done}

@@ -20,7 +20,7 @@ data:
   promised: {type: date, title: New date}
   fee_due: {type: money, title: Fee}
   fee_paid: {type: money, title: Fee paid}
-clocks:
+timers:
   legal: {title: Time limit, basis: [Markets Act], within: 10 working days, starts: [check], stops: [collect], paused_in: [lacking]}
 open: {title: Apply, by: [applicant, clerk], needs: [form, "plan?", name, "stalls?"], to: arrived}
 everywhere:
@@ -31,14 +31,14 @@ states:
     owner: clerk
     duty: Receive the application
     within: 1 working day
-    moves:
+    transitions:
       accept: {title: Accept, needs: ["reason?", "remark?", "memo?"], issues: receipt, to: check}
       pass: {title: Pass on, to: check}
   check:
     owner: clerk
     duty: Check the application
     within: 5 working days
-    moves:
+    transitions:
       request: {title: Ask for more, needs: [reason, lacks], at_most: 2, issues: supplement_request, to: lacking}
       show: {title: Show the draft, needs: [draft, "reason?"], at_most: 2, issues: draft, to: confirm}
       query: {title: Ask informally, needs: ["reason?"], at_most: 3, to: confirm}
@@ -55,7 +55,7 @@ states:
     duty: Await the documents
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       supplied: {title: Send, by: [applicant, clerk], needs: ["plan?", "photo?"], to: check}
       give_up: {title: Give up, by: applicant, to: withdrawn}
       lapse: {title: Lapse, after: expiry, to: lapsed}
@@ -65,7 +65,7 @@ states:
     duty: Await the answer
     waits_for: applicant
     within: 3 days
-    moves:
+    transitions:
       agree: {title: Agree, by: applicant, to: check}
       object: {title: Object, by: applicant, needs: [reason], to: check}
   payment:
@@ -74,7 +74,7 @@ states:
     waits_for: applicant
     task: payment
     within: 10 days
-    moves:
+    transitions:
       paid: {title: Paid, by: [program, clerk], needs: [fee_paid], to: collect}
   consulting:
     owner: clerk
@@ -85,7 +85,7 @@ states:
       east: {procedure: survey, at: surveyor}
       west: {procedure: survey, at: surveyor}
       entry: {procedure: entry, at: surveyor}
-    moves:
+    transitions:
       answered: {title: Answered, after: all children, to: check}
       go_on: {title: Go on, to: check}
   vetting:
@@ -95,14 +95,14 @@ states:
     within: 20 days
     opens:
       police: {at: police, within: 10 days}
-    moves:
+    transitions:
       vetted: {title: Vetted, after: all children, to: check}
   collect:
     owner: clerk
     duty: Hand the licence over
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       give: {title: Hand over, needs: ["reason?"], to: granted}
       reissue: {title: Reissue, needs: [reason], sends_back: true, to: check}
   granted: {title: Granted, outcome: done}

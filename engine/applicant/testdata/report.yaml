@@ -13,7 +13,7 @@ states:
     owner: clerk
     duty: Look into it
     within: 5 working days
-    moves:
+    transitions:
       request: {title: Ask for more, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
       refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
       uphold: {title: Uphold, issues: result, to: upheld}
@@ -22,7 +22,7 @@ states:
     duty: Await the documents
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       supplied: {title: Send, by: [applicant, clerk], needs: ["proof?"], to: check}
   upheld: {title: Upheld, outcome: done}
   refused: {title: Refused, outcome: refused}

@@ -15,7 +15,7 @@ states:
     owner: surveyor
     duty: Survey the site
     within: 5 working days
-    moves:
+    transitions:
       request: {title: Ask for more, needs: [reason, lacks, "memo?"], at_most: 1, issues: supplement_request, to: lacking}
       show: {title: Show the map, needs: [map, "reason?"], at_most: 1, issues: map, to: confirm}
       hurry: {title: Hurry, by: applicant}
@@ -26,7 +26,7 @@ states:
     duty: Await the documents
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       supplied: {title: Send, by: [applicant, surveyor], needs: ["deed?"], issues: receipt, to: study}
   confirm:
     title: Check the map
@@ -34,7 +34,7 @@ states:
     duty: Await the answer
     waits_for: applicant
     within: 3 days
-    moves:
+    transitions:
       agree: {title: Agree, by: applicant, to: study}
   surveyed: {title: Surveyed, outcome: done}
   refused: {title: Refused, outcome: refused}

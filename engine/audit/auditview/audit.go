@@ -20,8 +20,8 @@ type Audit struct {
 	OK bool `json:"ok"`
 	// Verdict says in a sentence or two what was proved and what was not, or what disagrees.
 	Verdict i18n.Text `json:"verdict"`
-	// Seals says what the seals prove. It is null unless the audit was given seals and they match the history.
-	Seals *SealCover `json:"seals"`
+	// Checkpoints says what the seals prove. It is null unless the audit was given seals and they match the history.
+	Checkpoints *CheckpointCover `json:"checkpoints"`
 	// Findings are the acts that the rules allow, but that somebody should explain. They alone leave OK true.
 	Findings []AuditFinding `json:"findings"`
 	// Losses are the restores that have lost sealed history. Each fails the audit until it is accepted. It is omitted
@@ -72,9 +72,9 @@ type Audit struct {
 
 	// Dated is the time of the database or copy, and Sealed is when the newest seal was received, or zero without seals.
 	// The text shows both in the local time of Zone.
-	Dated  time.Time     `json:"-"`
-	Sealed time.Time     `json:"-"`
-	Zone   calendar.Zone `json:"-"`
+	Dated        time.Time     `json:"-"`
+	Checkpointed time.Time     `json:"-"`
+	Zone         calendar.Zone `json:"-"`
 }
 
 // AuditFigures are the figures of one district's cases, as an audit has recomputed them. Like every shared total, they
@@ -95,10 +95,10 @@ type AuditFigures struct {
 	Due int64 `json:"due"`
 	// OnTime counts those of Due that missed no due date.
 	OnTime int64 `json:"on_time"`
-	// FirstPromises counts the applications of the audit's period by the status of their first promise. It includes
+	// OriginalDues counts the applications of the audit's period by the status of their first promise. It includes
 	// voided cases, each counted as one with its replacement, and omits a status that no case has. After a transfer,
 	// "late" counts where the application does, and the other statuses where the promise does.
-	FirstPromises map[casefile.FirstPromiseStatus]int64 `json:"promises"`
+	OriginalDues map[casefile.OriginalDueStatus]int64 `json:"promises"`
 	// BuckPassing counts the cases of that period, of any district, in which a finding of buck-passing names a party of
 	// this one. A district that was not audited has a row only for these.
 	BuckPassing int64 `json:"buck_passing"`
@@ -176,8 +176,8 @@ func (l *Loss) Text() i18n.Text {
 		at, districts, l.Entries, l.Records)
 }
 
-// SealCover says how well seals cover the history that was audited.
-type SealCover struct {
+// CheckpointCover says how well seals cover the history that was audited.
+type CheckpointCover struct {
 	// Count is the number of seals that match the history.
 	Count int64 `json:"count"`
 	// Since is when the first seal was received. Of several districts, it is the latest such time.
@@ -194,8 +194,8 @@ type SealCover struct {
 	Unchecked int64 `json:"entries_unchecked"`
 	// Absent are the ids of the districts that have seals, but that this audit copy lacks.
 	Absent []string `json:"absent"`
-	// Unsealed are the ids of the districts that have no valid seal.
-	Unsealed []string `json:"unsealed"`
+	// Uncheckpointed are the ids of the districts that have no valid seal.
+	Uncheckpointed []string `json:"uncheckpointed"`
 	// Undated reports that a district has a virtual clock, whose dates a seal cannot confirm.
 	Undated bool `json:"virtual_clock"`
 
@@ -208,37 +208,37 @@ type Check string
 
 // The checks.
 const (
-	CheckRules        Check = "rules"         // hashes, rows and decisions follow from the journals
-	CheckStorage      Check = "storage"       // the tables and indexes are those that the program makes, and are intact
-	CheckClock        Check = "clock"         // the clock is of the kind that the register began with
-	CheckOrder        Check = "order"         // commands are in the order of time
-	CheckSummary      Check = "summary"       // lists and counts agree with the journals
-	CheckNames        Check = "names"         // officers' names are those that the register commits to
-	CheckClosure      Check = "closure"       // no case is on time only by the district's calendar, and no hours are backdated
-	CheckAdoption     Check = "adoption"      // no case is on time only because of the version that it was opened under
-	CheckFirstPromise Check = "promise"       // no case has missed its first promise on the office's word alone
-	CheckReceipt      Check = "receipt"       // no case was entered just after a cut-off to gain a day, or continues a grant
-	CheckRefiling     Check = "refiling"      // no case gained by seeming to repeat an earlier one without a link to it
-	CheckMigration    Check = "migration"     // no migration has waived a step, or hidden lateness
-	CheckCorrection   Check = "correction"    // no correction has hidden lateness that the check promise does not list
-	CheckOwnWord      Check = "own-word"      // no child case is on time only by its own office's word
-	CheckRebinding    Check = "rebinding"     // nobody answered for another office, or bypassed its objection
-	CheckRuling       Check = "ruling"        // no head has excused time, charged it to a unit, or revoked such a ruling
-	CheckLeave        Check = "leave"         // no officer acted during leave, and no leave took lateness off one
-	CheckTitle        Check = "title"         // no unit took a title that another unit had
-	CheckErasure      Check = "erasure"       // no personal value was erased
-	CheckAdmission    Check = "admission"     // no auditor admitted a reader to a confidential case
-	CheckIndicators   Check = "indicators"    // the indicators in force are those that motcua ships
-	CheckCommandLine  Check = "command-line"  // commands came from somebody who had signed in
-	CheckService      Check = "service"       // no service acted under an officer's name
-	CheckRestore      Check = "restore"       // no history was lost, and none is dated into the lost hours
-	CheckLost         Check = "lost"          // no restore has lost sealed history, unless the auditor accepts it
-	CheckTexts        Check = "wording"       // cases are shown in the wording that their entries name
-	CheckAttachments  Check = "attachments"   // no file is gone without an erasure
-	CheckSealLog      Check = "seal-log"      // the log begins with what each seal covers
-	CheckSealRegister Check = "seal-register" // the register begins with what each seal covers
-	CheckSealTime     Check = "seal-time"     // nothing after a seal is dated before its receipt
-	CheckSealOrigin   Check = "seal-origin"   // every sealed district is there, and has one key
+	CheckRules               Check = "rules"                 // hashes, rows and decisions follow from the journals
+	CheckStorage             Check = "storage"               // the tables and indexes are those that the program makes, and are intact
+	CheckClock               Check = "clock"                 // the clock is of the kind that the register began with
+	CheckOrder               Check = "order"                 // commands are in the order of time
+	CheckSummary             Check = "summary"               // lists and counts agree with the journals
+	CheckNames               Check = "names"                 // officers' names are those that the register commits to
+	CheckClosure             Check = "closure"               // no case is on time only by the district's calendar, and no hours are backdated
+	CheckAdoption            Check = "adoption"              // no case is on time only because of the version that it was opened under
+	CheckOriginalDue         Check = "promise"               // no case has missed its first promise on the office's word alone
+	CheckReceipt             Check = "receipt"               // no case was entered just after a cut-off to gain a day, or continues a grant
+	CheckRefiling            Check = "refiling"              // no case gained by seeming to repeat an earlier one without a link to it
+	CheckMigration           Check = "migration"             // no migration has waived a step, or hidden lateness
+	CheckCorrection          Check = "correction"            // no correction has hidden lateness that the check promise does not list
+	CheckOwnWord             Check = "own-word"              // no child case is on time only by its own office's word
+	CheckRebinding           Check = "rebinding"             // nobody answered for another office, or bypassed its objection
+	CheckRuling              Check = "ruling"                // no head has excused time, charged it to a unit, or revoked such a ruling
+	CheckLeave               Check = "leave"                 // no officer acted during leave, and no leave took lateness off one
+	CheckTitle               Check = "title"                 // no unit took a title that another unit had
+	CheckErasure             Check = "erasure"               // no personal value was erased
+	CheckAdmission           Check = "admission"             // no auditor admitted a reader to a confidential case
+	CheckIndicators          Check = "indicators"            // the indicators in force are those that motcua ships
+	CheckCommandLine         Check = "command-line"          // commands came from somebody who had signed in
+	CheckService             Check = "service"               // no service acted under an officer's name
+	CheckRestore             Check = "restore"               // no history was lost, and none is dated into the lost hours
+	CheckLost                Check = "lost"                  // no restore has lost sealed history, unless the auditor accepts it
+	CheckTexts               Check = "wording"               // cases are shown in the wording that their entries name
+	CheckAttachments         Check = "attachments"           // no file is gone without an erasure
+	CheckCheckpointLog       Check = "checkpoint-log"        // the log begins with what each seal covers
+	CheckCheckpointConfigLog Check = "checkpoint-config-log" // the register begins with what each seal covers
+	CheckCheckpointTime      Check = "checkpoint-time"       // nothing after a seal is dated before its receipt
+	CheckCheckpointOrigin    Check = "checkpoint-origin"     // every sealed district is there, and has one key
 )
 
 // AuditFinding is something that the rules allow, but that somebody should explain.
@@ -278,8 +278,8 @@ type Discrepancy struct {
 	Number string `json:"number,omitempty"`
 	// Seq is the entry's seq, the last seq for a case row, or the position for a register record.
 	Seq int64 `json:"seq"`
-	// Seal is when the witness received the seal that disagrees. It is omitted unless one does.
-	Seal *time.Time `json:"seal,omitempty"`
+	// Checkpoint is when the witness received the seal that disagrees. It is omitted unless one does.
+	Checkpoint *time.Time `json:"checkpoint,omitempty"`
 	// After is a time after which the history was changed. It is omitted unless a seal shows that.
 	After *time.Time `json:"after,omitempty"`
 	// Before is a time before which it was changed. It is omitted unless a later seal shows that.
@@ -332,16 +332,16 @@ func (v Audit) Claim() i18n.Text {
 func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	proved = i18n.T("Consistent: every entry follows from the rules")
 	caveats = i18n.T("Without seals, a rewritten history cannot be ruled out.")
-	if v.Seals != nil {
-		proved = v.Seals.proved()
-		caveats = v.Seals.caveats()
+	if v.Checkpoints != nil {
+		proved = v.Checkpoints.proved()
+		caveats = v.Checkpoints.caveats()
 	}
 
 	// The audit has failed, so its verdict must not begin like a pass.
 	if v.MissingAttachments > 0 {
 		// What the seals prove is still worth saying, so it moves to the caveats. Without seals, "The rest is
 		// consistent" says as much as the text that it replaces.
-		if v.Seals != nil {
+		if v.Checkpoints != nil {
 			caveats = i18n.Join([]i18n.Text{proved, caveats}, ". ")
 		}
 		missing := i18n.T("%d {document|documents} with no file here", v.MissingAttachments)
@@ -366,15 +366,15 @@ func (v Audit) unacceptedLosses() i18n.Text {
 }
 
 // proved says since when the seals show the history to be unchanged.
-func (c *SealCover) proved() i18n.Text {
+func (c *CheckpointCover) proved() i18n.Text {
 	date := timetext.Format(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
-	seals := i18n.T("%d {seal|seals}", c.Count)
-	claim := i18n.T("Unchanged since %s, according to %s", date, seals)
+	checkpoints := i18n.T("%d {seal|seals}", c.Count)
+	claim := i18n.T("Unchanged since %s, according to %s", date, checkpoints)
 	// A copy of one ward looks like a copy from which the others were deleted. Only the auditor knows what was asked
 	// for, so the audit passes, but begins with what is missing.
 	if len(c.Absent) > 0 {
 		claim = i18n.T("PARTIAL: this copy lacks %s, of which there are seals. The rest is unchanged since %s, according to %s",
-			strings.Join(c.Absent, ", "), date, seals)
+			strings.Join(c.Absent, ", "), date, checkpoints)
 	}
 
 	parts := []i18n.Text{claim}
@@ -385,7 +385,7 @@ func (c *SealCover) proved() i18n.Text {
 }
 
 // caveats says what the seals do not cover.
-func (c *SealCover) caveats() i18n.Text {
+func (c *CheckpointCover) caveats() i18n.Text {
 	gap := calendar.DurationText(time.Duration(c.LongestGapSeconds) * time.Second)
 	parts := []i18n.Text{i18n.T("Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer))}
 
@@ -393,9 +393,9 @@ func (c *SealCover) caveats() i18n.Text {
 		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
 		parts = append(parts, i18n.T(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", entries))
 	}
-	if len(c.Unsealed) > 0 {
-		unsealed := strings.Join(c.Unsealed, ", ")
-		parts = append(parts, i18n.T(" Without seals of %s, a rewritten history cannot be ruled out there.", unsealed))
+	if len(c.Uncheckpointed) > 0 {
+		uncheckpointed := strings.Join(c.Uncheckpointed, ", ")
+		parts = append(parts, i18n.T(" Without seals of %s, a rewritten history cannot be ruled out there.", uncheckpointed))
 	}
 	if c.Undated {
 		parts = append(parts, i18n.T(" The clock is virtual, so back-dating cannot be ruled out."))

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,7 +17,7 @@ const ProofFormat = "motcua-proof-2"
 type CaseProof struct {
 	Format     string       `json:"format"`
 	Number     string       `json:"number"`
-	Seal       string       `json:"seal"`
+	Checkpoint string       `json:"seal"`
 	Entries    []ProvedLeaf `json:"entries"`              // the case's journal
 	Definition string       `json:"definition"`           // the canonical form of the version that it was opened under
 	Migrations []string     `json:"migrations,omitempty"` // those of the versions that it migrated to, in order
@@ -96,10 +96,10 @@ type ProvedLimit struct {
 type VerifiedEntry struct {
 	Seq     int64             `json:"seq"`
 	At      time.Time         `json:"at"`
-	Kind    casefile.Kind     `json:"kind"`
+	Kind    journal.Kind      `json:"kind"`
 	Event   string            `json:"event,omitempty"`
 	Actor   string            `json:"actor,omitempty"`
-	Channel casefile.Channel  `json:"channel,omitempty"`
+	Channel journal.Channel   `json:"channel,omitempty"`
 	Service string            `json:"service,omitempty"`
 	State   string            `json:"state"`          // after the entry, like Unit and Due
 	Unit    string            `json:"unit,omitempty"` // that holds the case

@@ -25,11 +25,11 @@ const (
 
 // notice returns how long before its expiry a token must be replaced, or 0 if it is temporary.
 func (g *grant) notice() time.Duration {
-	life := g.Expires.Sub(g.Created)
-	if life < temporaryToken {
+	lifetime := g.Expires.Sub(g.Created)
+	if lifetime < temporaryToken {
 		return 0
 	}
-	return min(tokenNotice, life/3)
+	return min(tokenNotice, lifetime/3)
 }
 
 // isReplacedBy reports whether another token of the same holder was issued to succeed this one. One that was issued
@@ -120,7 +120,7 @@ func (a *Access) explain(ctx context.Context, alert *adminview.Alert, token *gra
 
 	// A district that has moved to another database took its tokens along. checkToken refuses them too, but this test
 	// reads nothing from the store, and so cannot fail. meta is nil if this node has none in memory.
-	if meta := a.host.Node.Registers.LastMetadata(token.district); meta != nil && meta.HasLeft {
+	if meta := a.host.Node.ConfigLogs.LastMetadata(token.district); meta != nil && meta.HasLeft {
 		return false
 	}
 	// A token that has lost its holder, or that checkToken finds invalid, needs no successor. Any other error of

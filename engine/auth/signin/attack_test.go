@@ -104,7 +104,7 @@ func TestATokenDoesNotOutrankTheSecondFactor(t *testing.T) {
 	if _, err := binh.NewToken(t.Context(), "", "", 3650*24*time.Hour); !errors.Is(err, errs.ErrInvalid) {
 		t.Error("a token for ten years:", err)
 	}
-	token, err := binh.NewToken(t.Context(), "", "", signin.MaxTokenLife)
+	token, err := binh.NewToken(t.Context(), "", "", signin.MaxTokenLifetime)
 	must(t, err)
 	_, err = o.AuthenticateToken(t.Context(), token.Secret)
 	must(t, err)

@@ -37,8 +37,8 @@ func (a *Access) Operator(lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.Operator(), lang: lang}
 }
 
-// MaxTokenLife is the longest that a token is valid.
-const MaxTokenLife = 366 * 24 * time.Hour
+// MaxTokenLifetime is the longest that a token is valid.
+const MaxTokenLifetime = 366 * 24 * time.Hour
 
 // idLength is the number of hex digits of the hash that form a token's id.
 const idLength = 12
@@ -46,8 +46,8 @@ const idLength = 12
 // NewToken creates a token with which a program acts as an officer, or as the caller if officer is "". Its secret is
 // in the response, and cannot be retrieved later. The token is valid for life, unless it is revoked or the officer
 // loses their post. If they made it themselves, it is also refused once they gain a post that requires a second
-// factor. life is at most MaxTokenLife.
-func (c *Client) NewToken(ctx context.Context, district, officer string, life time.Duration) (authview.Token, error) {
+// factor. life is at most MaxTokenLifetime.
+func (c *Client) NewToken(ctx context.Context, district, officer string, lifetime time.Duration) (authview.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	officer = cmp.Or(officer, c.who.Officer)
 	if err := c.engine.InDistrict(district).Can(ctx, auth.OpTokenNew, officer); err != nil {
@@ -62,7 +62,7 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, life ti
 		}
 		token.PasswordOnly = !needsFactor
 	}
-	return c.issueToken(ctx, token, life)
+	return c.issueToken(ctx, token, lifetime)
 }
 
 // isOperator reports whether the client is one from [Access.Operator]. A service may name no officer either, so ask
@@ -71,15 +71,15 @@ func (c *Client) isOperator() bool { return c.who.Officer == "" }
 
 // issueToken stores a token and describes it, with its secret. The caller has checked the right to issue it. If the
 // roster cannot be read afterwards, it returns the token beside the error, because the secret cannot be had again.
-func (c *Client) issueToken(ctx context.Context, token grant, life time.Duration) (authview.Token, error) {
-	if life <= 0 || life > MaxTokenLife {
+func (c *Client) issueToken(ctx context.Context, token grant, lifetime time.Duration) (authview.Token, error) {
+	if lifetime <= 0 || lifetime > MaxTokenLifetime {
 		return authview.Token{}, &errs.Error{
 			Kind:    errs.ErrInvalid,
 			Message: i18n.T("a token's lifetime must be greater than zero and at most 366 days"),
 		}
 	}
 
-	secret, token, err := c.access.issue(ctx, kv.Token, token, life)
+	secret, token, err := c.access.issue(ctx, kv.Token, token, lifetime)
 	if err != nil {
 		return authview.Token{}, err
 	}
@@ -235,11 +235,11 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 	}
 
 	invitation := grant{district: district, Officer: officer, By: c.who}
-	life, err := c.access.invitationLife(ctx, invitation.identity())
+	lifetime, err := c.access.invitationLifetime(ctx, invitation.identity())
 	if err != nil {
 		return authview.Invitation{}, err
 	}
-	secret, invitation, err := c.access.issue(ctx, kv.Invitation, invitation, life)
+	secret, invitation, err := c.access.issue(ctx, kv.Invitation, invitation, lifetime)
 	if err != nil {
 		return authview.Invitation{}, err
 	}

@@ -99,16 +99,16 @@ func (a *Access) listGrants(ctx context.Context, table kv.Table, district string
 // issue stores g under the hash of a new secret, and returns the secret and the grant as it was stored. A grant for a
 // district that was continued goes to the continuing one. issue also deletes the lineage's expired grants in that
 // table. The register records a token or an invitation first.
-func (a *Access) issue(ctx context.Context, table kv.Table, g grant, life time.Duration) (string, grant, error) {
+func (a *Access) issue(ctx context.Context, table kv.Table, g grant, lifetime time.Duration) (string, grant, error) {
 	var random [32]byte
 	rand.Read(random[:]) // never fails
-	return a.issueWith(ctx, table, g, life, random)
+	return a.issueWith(ctx, table, g, lifetime, random)
 }
 
 // issueWith is issue for a caller that chooses the random part of the secret. The first set-up derives that part from
 // its link, instead of drawing it.
 func (a *Access) issueWith(
-	ctx context.Context, table kv.Table, issued grant, life time.Duration, random [32]byte,
+	ctx context.Context, table kv.Table, issued grant, lifetime time.Duration, random [32]byte,
 ) (secret string, _ grant, err error) {
 	lineage, err := a.lineageDistricts(ctx, issued.district)
 	if err != nil {
@@ -144,11 +144,11 @@ func (a *Access) issueWith(
 	// first, so that none works that the register does not show. A session starts with every sign-in, and recording it
 	// would add each sign-in to the register for good.
 	if table != kv.Session {
-		if err := a.recordGrant(ctx, table, &issued, now.Add(life)); err != nil {
+		if err := a.recordGrant(ctx, table, &issued, now.Add(lifetime)); err != nil {
 			return "", grant{}, err
 		}
 	}
-	issued, err = a.saveGrant(ctx, table, issued, life)
+	issued, err = a.saveGrant(ctx, table, issued, lifetime)
 	if err != nil {
 		return "", grant{}, err
 	}
@@ -185,14 +185,14 @@ func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, unti
 }
 
 // saveGrant stores g, valid for life from now.
-func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, life time.Duration) (grant, error) {
+func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, lifetime time.Duration) (grant, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return grant{}, err
 	}
 
 	g.Created = now
-	g.Expires = now.Add(life)
+	g.Expires = now.Add(lifetime)
 	if err := table.Put(ctx, a.items, g.district, g.name, g); err != nil {
 		return grant{}, err
 	}
@@ -466,7 +466,7 @@ func (a *Access) AuthenticateToken(ctx context.Context, secret string) (view.Ide
 // left. Otherwise it returns ErrUnapproved while the district awaits approval. It does not check the expiry or the
 // holder's post.
 func (a *Access) checkToken(ctx context.Context, token *grant) error {
-	state, err := a.host.Districts.Register(ctx, token.district)
+	state, err := a.host.Districts.ConfigLog(ctx, token.district)
 	if err != nil {
 		return err
 	}

@@ -309,24 +309,24 @@ func errBadCredentials() error {
 }
 
 const (
-	// firstInvitationLife lets the invitation of an officer without a password outlast a long weekend.
-	firstInvitationLife = 7 * 24 * time.Hour
-	// resetLife is shorter, because a reset takes over a login that is in use.
-	resetLife = 3 * 24 * time.Hour
-	// setupLife is that of a set-up link, and of the invitation to which the same link leads again.
-	setupLife = 3 * 24 * time.Hour
+	// firstInvitationLifetime lets the invitation of an officer without a password outlast a long weekend.
+	firstInvitationLifetime = 7 * 24 * time.Hour
+	// resetLifetime is shorter, because a reset takes over a login that is in use.
+	resetLifetime = 3 * 24 * time.Hour
+	// setupLifetime is that of a set-up link, and of the invitation to which the same link leads again.
+	setupLifetime = 3 * 24 * time.Hour
 )
 
-// invitationLife returns how long a new invitation of an officer is valid.
-func (a *Access) invitationLife(ctx context.Context, who view.Identity) (time.Duration, error) {
+// invitationLifetime returns how long a new invitation of an officer is valid.
+func (a *Access) invitationLifetime(ctx context.Context, who view.Identity) (time.Duration, error) {
 	_, err := a.loadCredentials(ctx, who)
 	if errors.Is(err, errs.ErrUnauthenticated) {
-		return firstInvitationLife, nil
+		return firstInvitationLifetime, nil
 	}
 	if err != nil {
 		return 0, err
 	}
-	return resetLife, nil
+	return resetLifetime, nil
 }
 
 // Invitation holds the details for the page on which an officer sets a password.

@@ -15,7 +15,7 @@ import (
 // newProvinceToken is [Client.NewServiceToken] for a service that has a Province. keeper is the district that is to
 // keep the token, or "".
 func (c *Client) newProvinceToken(
-	ctx context.Context, keeper string, service view.Service, life time.Duration,
+	ctx context.Context, keeper string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
 	// isOperator would also be true for a service that acts for no officer. No service has this right, so this check
 	// turns them away first.
@@ -52,7 +52,7 @@ func (c *Client) newProvinceToken(
 	}
 
 	// The name is reserved last, so that a refused request reserves nothing. If that fails, the secret is withheld.
-	token, err := c.newServiceToken(ctx, keeper, service, life)
+	token, err := c.newServiceToken(ctx, keeper, service, lifetime)
 	if err != nil {
 		return authview.Token{}, err
 	}

@@ -56,7 +56,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 
 	all := Officers{}
 	for _, id := range ids {
-		state, err := host.Districts.Register(ctx, id)
+		state, err := host.Districts.ConfigLog(ctx, id)
 		// The id may come from a sign-in form or a secret. An empty roster makes it fail like any wrong credential.
 		if errors.Is(err, errs.ErrNotFound) {
 			continue
@@ -71,7 +71,7 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 
 		// The caller may let somebody in by this roster. If a restore ends their session later
 		// in the same request, their command must fail.
-		host.Node.Registers.PinEpoch(ctx, state)
+		host.Node.ConfigLogs.PinEpoch(ctx, state)
 
 		all[id] = Roster{
 			Title:        names.District,

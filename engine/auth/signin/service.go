@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/auth/authview"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -35,19 +35,19 @@ import (
 // still stored. The error is ErrInvalid for a malformed name, a procedure that is unknown or confidential, an unknown
 // task, a service that could do nothing, or a life that is out of range.
 func (c *Client) NewServiceToken(
-	ctx context.Context, district string, service view.Service, life time.Duration,
+	ctx context.Context, district string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	service.District = "" // that of the token counts
 	if service.Province != "" {
-		return c.newProvinceToken(ctx, district, service, life)
+		return c.newProvinceToken(ctx, district, service, lifetime)
 	}
-	return c.newServiceToken(ctx, district, service, life)
+	return c.newServiceToken(ctx, district, service, lifetime)
 }
 
 // newServiceToken is [Client.NewServiceToken] once the district that keeps the token is known.
 func (c *Client) newServiceToken(
-	ctx context.Context, district string, service view.Service, life time.Duration,
+	ctx context.Context, district string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
 	client := c.engine.InDistrict(district)
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
@@ -81,7 +81,7 @@ func (c *Client) newServiceToken(
 	}
 
 	token := grant{district: district, Service: &service, By: c.who}
-	return c.issueToken(ctx, token, life)
+	return c.issueToken(ctx, token, lifetime)
 }
 
 var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
@@ -180,9 +180,9 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 		return err
 	}
 
-	isOperatorsToken := func(change adminview.RegisterChange) bool {
+	isOperatorsToken := func(change adminview.ConfigLogChange) bool {
 		// The register names the operator as CommandLine.
-		if change.Kind != register.TokenKind || change.By != register.CommandLine {
+		if change.Kind != configlog.TokenKind || change.By != configlog.CommandLine {
 			return false
 		}
 		var token struct{ Service view.Service }

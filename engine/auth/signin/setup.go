@@ -21,10 +21,10 @@ import (
 // setupDistrict is where the links and leases of the set-up are stored, because no district exists yet.
 const setupDistrict = "setup"
 
-// A set-up must finish within setupTimeout. The lease of one that was killed lapses after setupLeaseLife.
+// A set-up must finish within setupTimeout. The lease of one that was killed lapses after setupLeaseLifetime.
 const (
-	setupTimeout   = time.Minute
-	setupLeaseLife = 2 * setupTimeout
+	setupTimeout       = time.Minute
+	setupLeaseLifetime = 2 * setupTimeout
 )
 
 // NewSetupLink returns the secret with which somebody can create the first district, on any node and
@@ -46,7 +46,7 @@ func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 
 	secret = rand.Text()
 	link := grant{district: setupDistrict, name: hash(secret)}
-	if _, err := a.saveGrant(ctx, kv.Setup, link, setupLife); err != nil {
+	if _, err := a.saveGrant(ctx, kv.Setup, link, setupLifetime); err != nil {
 		return "", err
 	}
 	return secret, nil
@@ -143,7 +143,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 	}
 
 	invited := grant{district: who.District, Officer: who.Officer, By: who}
-	invitation, _, err = a.issueWith(ctx, kv.Invitation, invited, setupLife, setupRandom(setup.Link, setup.Attempt))
+	invitation, _, err = a.issueWith(ctx, kv.Invitation, invited, setupLifetime, setupRandom(setup.Link, setup.Attempt))
 	if err != nil {
 		return "", err
 	}
@@ -180,7 +180,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	release = func() {
 		_ = kv.SetupLease.Delete(ctx, a.items, setupDistrict, own.name) // if this fails, the lease lapses
 	}
-	saved, err := a.saveGrant(ctx, kv.SetupLease, own, setupLeaseLife)
+	saved, err := a.saveGrant(ctx, kv.SetupLease, own, setupLeaseLifetime)
 	if err != nil {
 		return release, err
 	}

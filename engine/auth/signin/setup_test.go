@@ -87,7 +87,7 @@ type pausingStore struct {
 	pause func()
 }
 
-func (s pausingStore) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+func (s pausingStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
 	s.pause()
 	return s.Store.Append(ctx, district, expect, records)
 }

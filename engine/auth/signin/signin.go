@@ -185,4 +185,4 @@ func (a *Access) findOfficer(
 // their client. These calls then read each district's register at most once a second, instead of once each.
 //
 // If a restore or a failover has begun an epoch since that sign-in, commands fail with [errs.ErrUnavailable].
-func BeginRequest(ctx context.Context) context.Context { return directory.WithRegisterCache(ctx) }
+func BeginRequest(ctx context.Context) context.Context { return directory.WithConfigLogCache(ctx) }

@@ -57,13 +57,13 @@ states:
     owner: clerk
     duty: Xem | Look
     within: 2 working days
-    moves:
+    transitions:
       pass: {title: Chuyển | Pass, to: check}
   check:
     owner: checker
     duty: Kiểm tra | Check
     within: 2 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, to: granted}
   granted: {title: Đã cấp | Granted, outcome: done}
 `
@@ -119,9 +119,9 @@ func must(t testing.TB, err error) {
 // operator is the client that checks no right.
 func (o *office) operator() *signin.Client { return o.Operator(i18n.EN) }
 
-func (o *office) token(district, officer string, life time.Duration) authview.Token {
+func (o *office) token(district, officer string, lifetime time.Duration) authview.Token {
 	o.Helper()
-	token, err := o.operator().NewToken(o.Context(), district, officer, life)
+	token, err := o.operator().NewToken(o.Context(), district, officer, lifetime)
 	must(o, err)
 	return token
 }

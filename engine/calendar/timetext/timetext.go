@@ -26,13 +26,13 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return i18n.T("%s left", left)
 }
 
-// Excess says by how much working time a deadline was missed or, if none has passed, since when.
-func Excess(cal *calendar.Calendar, due, now time.Time) i18n.Text {
-	excess := cal.Between(due, now)
-	if excess == 0 {
+// Overrun says by how much working time a deadline was missed or, if none has passed, since when.
+func Overrun(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+	overrun := cal.Between(due, now)
+	if overrun == 0 {
 		return i18n.T("since %s", describeMoment(cal, due, now))
 	}
-	return i18n.T("countdown::by %s", calendar.DurationText(excess))
+	return i18n.T("countdown::by %s", calendar.DurationText(overrun))
 }
 
 // describeMoment gives the time of day of a due time that is today, and the date of any other.
@@ -46,7 +46,7 @@ func describeMoment(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 // TimeSaved describes how much working time a result came before or after due: "2 h early", "late by 3 h".
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
-		return i18n.T("late %s", Excess(cal, due, result))
+		return i18n.T("late %s", Overrun(cal, due, result))
 	}
 	return i18n.T("%s early", calendar.DurationText(cal.Between(result, due)))
 }

@@ -6,7 +6,7 @@ legal: {basis: [Freedom of Information Act 2000]}
 roles: {clerk: Clerk}
 data:
   subject: {type: string, title: Subject}
-clocks:
+timers:
   legal: {title: Time to answer, basis: [Freedom of Information Act 2000 s.10], within: 20 working days}
 open: {title: Receive, by: clerk, needs: [subject], to: search}
 states:
@@ -14,6 +14,6 @@ states:
     owner: clerk
     duty: Search the records
     within: 10 working days
-    moves:
+    transitions:
       disclose: {title: Disclose, issues: result, to: disclosed}
   disclosed: {title: Disclosed, outcome: done}

@@ -24,11 +24,11 @@ var sentences string
 // german words responses from their codes and arguments, without reading a message of the engine.
 type german struct{ zone calendar.Zone }
 
-// say returns the sentence for a key, with each {argument} filled in.
-func say(key string, args map[string]string) string {
+// tr returns the sentence for a key, with each {argument} filled in.
+func tr(key string, args map[string]string) string {
 	_, sentence, isKnown := strings.Cut(sentences, "\n"+strings.TrimSpace(key)+" = ")
 	if !isKnown {
-		return cmp.Or(args["otherwise"], say("unknown", nil))
+		return cmp.Or(args["otherwise"], tr("unknown", nil))
 	}
 	sentence, _, _ = strings.Cut(sentence, "\n")
 	var pairs []string
@@ -53,20 +53,20 @@ func (g german) refusal(r view.RefusalDetail) string {
 		}
 		args[name] = value
 	}
-	return say("refusal "+string(r.Code)+" "+r.Args["problem"], args)
+	return tr("refusal "+string(r.Code)+" "+r.Args["problem"], args)
 }
 
 func (g german) entry(e view.Entry) string {
 	args := map[string]string{
-		"actor": say("actor "+e.Actor, map[string]string{"otherwise": e.Actor}), "officer": e.Officer, "event_title": e.EventTitle, "to_title": e.ToTitle,
+		"actor": tr("actor "+e.Actor, map[string]string{"otherwise": e.Actor}), "officer": e.Officer, "event_title": e.EventTitle, "to_title": e.ToTitle,
 	}
-	if e.Holder != nil {
-		args["holder"] = e.Holder.Label()
+	if e.Assignee != nil {
+		args["assignee"] = e.Assignee.Label()
 	}
 	if e.Deadline != nil && e.Deadline.Due != nil {
 		args["due"] = g.due(*e.Deadline.Due)
 	}
-	return say("entry "+string(e.Kind), args)
+	return tr("entry "+string(e.Kind), args)
 }
 
 func (g german) finding(f view.Finding) string {
@@ -74,14 +74,14 @@ func (g german) finding(f view.Finding) string {
 		"count": fmt.Sprint(f.Count), "from": g.time(f.From), "to": g.time(f.To), "working_seconds": fmt.Sprintf("%.0f Std.", f.WorkingSeconds/3600),
 	}
 	if f.Timer != nil {
-		args["clock"] = *f.Timer
+		args["timer"] = *f.Timer
 	}
 	for _, p := range f.Parties {
 		for _, name := range []string{string(p.Part), "parties"} {
 			args[name] = strings.TrimPrefix(args[name]+", "+cmp.Or(p.Officer, p.Unit), ", ")
 		}
 	}
-	return say("finding "+f.Indicator, args)
+	return tr("finding "+f.Indicator, args)
 }
 
 func TestACaseInGerman(t *testing.T) {
@@ -91,7 +91,7 @@ func TestACaseInGerman(t *testing.T) {
 	seen, err := alice.Case(ctx, reference)
 	check(t, err)
 	g := german{seen.Zone}
-	said := []string{g.entry(seen.Journal[0]), g.entry(seen.Journal[len(seen.Journal)-1]), g.finding(seen.Findings[0])}
+	said := []string{g.entry(seen.History[0]), g.entry(seen.History[len(seen.History)-1]), g.finding(seen.Findings[0])}
 	for _, cmd := range []engine.Command{{Event: "reject"}, {Event: "validate", Input: demoForm}, {Event: engine.Forward}} {
 		_, err := alice.Do(ctx, reference, cmd)
 		if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
@@ -110,8 +110,8 @@ Diese Funktion ist abgeschaltet.`
 	if got := g.due(at("2026-03-03T00:00:00Z")); got != "02.03.2026 24:00" {
 		t.Errorf("a limit that ends with 2 March is due %s", got)
 	}
-	if !strings.HasPrefix(seen.Journal[0].Message, "applicant: ") {
-		t.Errorf("an unknown language gives %q", seen.Journal[0].Message)
+	if !strings.HasPrefix(seen.History[0].Message, "applicant: ") {
+		t.Errorf("an unknown language gives %q", seen.History[0].Message)
 	}
 }
 
@@ -138,7 +138,7 @@ func TestEveryCodeInGerman(t *testing.T) {
 			return g.refusal(r)
 		},
 		func(kind, row string) string {
-			e := view.Entry{Holder: &view.Holder{}}
+			e := view.Entry{Assignee: &view.Assignee{}}
 			setString(&e.Kind, kind)
 			if strings.Contains(row, "`deadline`") {
 				e.Deadline = &view.DeadlineEvent{Due: &now}
@@ -148,7 +148,7 @@ func TestEveryCodeInGerman(t *testing.T) {
 		func(indicator, row string) string {
 			f := view.Finding{Indicator: indicator}
 			for _, arg := range quotedName.FindAllStringSubmatch(row, -1) {
-				if f.Parties = append(f.Parties, finding.Party{Part: finding.Part(arg[1]), Unit: "Amt"}); arg[1] == "clock" {
+				if f.Parties = append(f.Parties, finding.Party{Part: finding.Part(arg[1]), Unit: "Amt"}); arg[1] == "timer" {
 					f.Timer = new("Bescheid")
 				}
 			}
@@ -157,7 +157,7 @@ func TestEveryCodeInGerman(t *testing.T) {
 	} {
 		rows := regexp.MustCompile("(?m)^\\| `([^`]+)`(.*)").FindAllStringSubmatch(sections[i+1], -1)
 		for _, row := range rows {
-			if sentence := word(row[1], row[2]); sentence == say("unknown", nil) || strings.Contains(sentence, "{") {
+			if sentence := word(row[1], row[2]); sentence == tr("unknown", nil) || strings.Contains(sentence, "{") {
 				t.Errorf("german.txt words %s as %q", row[1], sentence)
 			}
 		}

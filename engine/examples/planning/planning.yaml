@@ -10,7 +10,7 @@ data:
   site: {type: string, title: Site address}
   name: {type: string, personal: true, title: Applicant's name}
   title_number: {type: string, title: Land Registry title number}
-clocks:
+timers:
   statutory:
     title: Time for a decision
     basis: ["Development Management Procedure Order 2015, article 34"]
@@ -26,14 +26,14 @@ states:
     duty: Look the site up in the Land Registry
     task: registry
     within: 24 hours
-    moves:
+    transitions:
       found: {title: Title found, by: program, needs: [title_number], to: validation}
       unanswered: {title: No answer, after: expiry, to: validation}
   validation:
     owner: validator
     duty: Check that the application is complete
     within: 5 working days
-    moves:
+    transitions:
       validate: {title: Validate, take_back: false, to: consultation}
       fee: {title: Record the fee, at_most: 1, take_back: false}
       reject: {title: Return as invalid, needs: [reason], issues: refusal, to: invalid}
@@ -42,13 +42,13 @@ states:
     duty: Let the neighbours comment
     waits_for: date
     within: 21 days
-    moves:
+    transitions:
       close: {title: Consultation closed, after: expiry, to: assessment}
   assessment:
     owner: planner
     duty: Assess the proposal and decide
     within: 10 working days
-    moves:
+    transitions:
       grant: {title: Grant, issues: result, to: granted}
       refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
       refer: {title: Refer to the committee, to: committee}
@@ -57,7 +57,7 @@ states:
     owner: clerk
     duty: Put it before the committee and record the decision
     within: 14 days
-    moves:
+    transitions:
       grant: {issues: result, to: granted}
       refuse: {needs: [reason], issues: refusal, to: refused}
   granted: {title: Permission granted, outcome: done}

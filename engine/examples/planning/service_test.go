@@ -55,7 +55,7 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	if want := at("2026-06-15T17:00:00+01:00"); !seen.EarliestDue.Equal(want) { // closing time, in summer time
 		t.Errorf("due %s, want %s", seen.EarliestDue, want)
 	}
-	_, err = alice.Do(ctx, reference, engine.Command{ID: "form 4711", Event: "validate", Base: seen.Base})
+	_, err = alice.Do(ctx, reference, engine.Command{ID: "form 4711", Event: "validate", IfMatch: seen.ETag})
 	check(t, err)
 
 	check(t, s.engine.Advance(ctx, at("2026-07-01T09:00:00+01:00"))) // the consultation has closed

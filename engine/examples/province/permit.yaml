@@ -10,6 +10,6 @@ states:
     owner: clerk
     duty: Check the application
     within: 5 working days
-    moves:
+    transitions:
       grant: {title: Grant, to: granted}
   granted: {title: Granted, outcome: done}

@@ -6,7 +6,7 @@ title: Đăng ký đất | Land registration
 legal: {basis: [Luật Đất đai]}
 roles: {ward: Phường | Ward, branch: Chi nhánh | Branch}
 documents: {record: Hồ sơ địa chính | Cadastral record}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Đất đai], within: 15 working days}
 open: {title: Nhận | Receive, by: [ward], to: check}
 states:
@@ -14,13 +14,13 @@ states:
     owner: ward
     duty: Kiểm tra | Check
     within: 5 working days
-    moves:
+    transitions:
       send: {title: Chuyển | Send, needs: ["record?"], to: register}
   register:
     owner: branch
     duty: Đăng ký | Register
     within: 5 working days
-    moves:
+    transitions:
       return: {title: Trả lại | Return, needs: [reason], sends_back: true, to: check}
       register: {title: Đăng ký | Register, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -9,7 +9,7 @@ roles: {desk: Một cửa | Desk, expert: Chuyên viên | Expert, leader: Lãnh 
 documents: {draft: Dự thảo | Draft}
 data:
   complex: {type: boolean, title: Phức tạp | Complex}
-clocks:
+timers:
   legal:
     title: Thời hạn | Time limit
     basis: [Luật Xây dựng]
@@ -26,7 +26,7 @@ states:
     duty: "Thẩm định, dự thảo | Examine, draft"
     within: 10 working days
     warn_at: [50%]
-    moves:
+    transitions:
       ask: {title: Hỏi cơ quan khác | Ask another body, to: asked}
       visit: {title: Kiểm tra thực địa | Visit the site}
       submit: {title: Trình ký | Submit, needs: ["draft?"], to: sign}
@@ -35,14 +35,14 @@ states:
     duty: Theo dõi trả lời | Follow up the answer
     waits_for: agency
     within: 30 days
-    moves:
+    transitions:
       answered: {title: Đã trả lời | Answered, to: examine}
   sign:
     owner: leader
     duty: Ký hoặc trả lại | Sign or send back
     within: 1 working day
     forward_to: [desk]
-    moves:
+    transitions:
       sign: {title: Ký | Sign, to: done}
       return: {title: Trả lại | Return, needs: [reason], sends_back: true, to: examine}
   done: {title: Xong | Done, outcome: done}

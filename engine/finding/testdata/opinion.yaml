@@ -6,7 +6,7 @@ title: Ý kiến | Opinion
 legal: {basis: [Quy chế làm việc]}
 roles: {asked: Đơn vị được hỏi | The unit asked}
 documents: {question: Câu hỏi | Question}
-clocks:
+timers:
   answer: {title: Hạn trả lời | Time to answer, basis: [Quy chế làm việc], within: 5 working days}
 open: {title: Hỏi | Ask, by: parent, needs: [question], to: asked}
 states:
@@ -14,6 +14,6 @@ states:
     owner: asked
     duty: Trả lời | Answer
     within: 5 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, to: answered}
   answered: {title: Đã trả lời | Answered, outcome: done}

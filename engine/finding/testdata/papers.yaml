@@ -6,7 +6,7 @@ title: Giấy tờ | Papers
 legal: {basis: [Luật]}
 roles: {desk: Một cửa | Desk, expert: Chuyên viên | Expert}
 documents: {plan: Bản vẽ | Plan}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật], within: 5 working days, paused_in: [lacking]}
 open: {title: Nhận | Receive, by: [desk], to: examine}
 states:
@@ -14,7 +14,7 @@ states:
     owner: expert
     duty: Thẩm định | Examine
     within: 3 working days
-    moves:
+    transitions:
       ask: {title: Yêu cầu | Ask, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
       consult: {title: Hỏi | Consult, to: consulting}
       sign: {title: Ký | Sign, to: done}
@@ -23,7 +23,7 @@ states:
     duty: Chờ bổ sung | Await the documents
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       bring: {title: Nộp | Bring, by: [applicant, desk], needs: [plan]}
       supplied: {title: Đã bổ sung | Supplied, needs: ["plan?"], to: examine}
   consulting:
@@ -33,6 +33,6 @@ states:
     within: 10 days
     opens:
       second: {at: expert, within: 3 working days, silence: agrees}
-    moves:
+    transitions:
       answered: {title: Đã trả lời | Answered, after: all children, to: examine}
   done: {title: Xong | Done, outcome: done}

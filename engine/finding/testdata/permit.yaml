@@ -13,7 +13,7 @@ documents:
 data:
   floors: {type: integer, title: Số tầng | Floors}
   promised: {type: date, title: Ngày hẹn lại | New date}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Xây dựng], within: 15 working days, starts: [check], stops: [supplement, collect]}
 open: {title: Nhận | Receive, by: [desk], needs: ["drawings?", "title?", "floors?", "promised?"], to: check}
 everywhere:
@@ -23,7 +23,7 @@ states:
     owner: appraiser
     duty: Thẩm định | Appraise
     within: 12 working days
-    moves:
+    transitions:
       ask: {title: Yêu cầu bổ sung | Ask for papers, needs: [reason, lacks], issues: supplement_request, to: supplement}
       apologise: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}
       extend: {title: Gia hạn | Extend, needs: ["reason?"], extends: {legal: 5 working days}}
@@ -34,13 +34,13 @@ states:
     duty: Theo dõi bổ sung | Follow up
     waits_for: applicant
     within: 90 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["drawings?", "title?", "consent?", "floors?"], to: check}
   sign:
     owner: signer
     duty: Ký | Sign
     within: 3 working days
-    moves:
+    transitions:
       return: {title: Trả lại | Return, needs: [reason], sends_back: true, to: check}
       sign: {title: Ký | Sign, to: collect}
   collect:
@@ -48,7 +48,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: Đến nhận lúc nào cũng được | At any time
-    moves:
+    transitions:
       hand: {title: Trả kết quả | Hand over, issues: result, to: granted}
   granted: {title: Đã cấp | Granted, outcome: done}
   refused: {title: Từ chối | Refused, outcome: refused}

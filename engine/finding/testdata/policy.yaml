@@ -12,13 +12,13 @@ states:
     owner: ward
     duty: Kiểm tra | Check
     within: 5 working days
-    moves:
+    transitions:
       send: {title: Chuyển | Send, to: register}
   register:
     owner: branch
     duty: Đăng ký | Register
     within: 5 working days
-    moves:
+    transitions:
       return: {title: Trả lại | Return, needs: [reason], sends_back: true, to: check}
       register: {title: Đăng ký | Register, to: done}
   done: {title: Xong | Done, outcome: done}

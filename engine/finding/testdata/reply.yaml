@@ -5,7 +5,7 @@ version: 1
 title: Ý kiến | Opinion
 legal: {basis: [Quy chế làm việc]}
 roles: {asked: Cơ quan được hỏi | The body that is asked}
-clocks:
+timers:
   answer: {title: Hạn trả lời | Time to answer, basis: [Quy chế làm việc], within: 5 working days}
 open: {title: Hỏi | Ask, by: parent, to: study}
 states:
@@ -13,6 +13,6 @@ states:
     owner: asked
     duty: Trả lời | Answer
     within: 5 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, to: done}
   done: {title: Đã trả lời | Answered, outcome: done}

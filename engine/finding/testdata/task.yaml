@@ -7,7 +7,7 @@ legal: {basis: [Quy chế làm việc]}
 roles: {office: Văn phòng | Office, lead: Đơn vị chủ trì | Lead unit, department: Sở | Department, head: Lãnh đạo | Head}
 documents: {question: Câu hỏi | Question, draft: Dự thảo | Draft, position: Văn bản nêu ý kiến | Written position, paper: Giấy tờ của người dân | The applicant's paper}
 data: {competent: {type: string, title: Đơn vị được cho là có thẩm quyền | Unit thought to be competent}}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế làm việc], within: 60 working days, paused_in: [waiting, consulting]}
 open: {title: Giao việc | Assign, by: [office, lead], to: route}
 states:
@@ -15,14 +15,14 @@ states:
     owner: office
     duty: Giao đơn vị chủ trì | Give it to the lead unit
     within: 4 working hours
-    moves:
+    transitions:
       place: {title: Giao | Give, issues: notice, to: work}
   work:
     owner: lead
     duty: Thực hiện | Do it
     within: 10 working days
     forward_to: [department]
-    moves:
+    transitions:
       not_ours:
         title: Không thuộc thẩm quyền | Not ours
         needs: [reason, "competent?"]
@@ -43,20 +43,20 @@ states:
     owner: department
     duty: Trả lời cấp dưới | Answer
     within: 15 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, needs: [reason], sends_back: true, to: work}
       silence: {title: Im lặng là đồng ý | Silence agrees, after: expiry, to: done}
   ruled:
     owner: head
     duty: Chỉ định đơn vị chủ trì | Name the lead unit
     within: 2 working days
-    moves:
+    transitions:
       name: {title: Chỉ định | Name it, needs: [position], to: ordered}
   ordered:
     owner: lead
     duty: Thực hiện theo chỉ định | Do it as ruled
     within: 10 working days
-    moves:
+    transitions:
       finish: {title: Làm xong | Finish it, needs: [draft], to: sign}
   consulting:
     owner: lead
@@ -66,7 +66,7 @@ states:
     opens:
       first: {procedure: opinion, at: department, with: {question: question}}
       second: {procedure: opinion, at: head, with: {question: question}}
-    moves:
+    transitions:
       attach: {title: Nộp thêm giấy tờ | Attach a paper, by: applicant, needs: [paper]}
       answered: {title: Đủ ý kiến | All have answered, after: all children, to: work}
   waiting:
@@ -74,26 +74,26 @@ states:
     duty: Chờ bổ sung | Wait for the papers
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, lead], needs: ["paper?"], to: work}
   shown:
     owner: lead
     duty: Xem dự thảo | Look at the draft
     within: 1 working day
-    moves:
+    transitions:
       redo: {title: Làm lại | Do it again, needs: [reason], sends_back: true, to: work}
       fine: {title: Được | Fine, to: sign}
   sign:
     owner: head
     duty: Ký hoặc trả lại | Sign or send back
     within: 2 working days
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: stamp}
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, to: work}
   stamp:
     owner: office
     duty: Đóng dấu | Stamp it
     within: 4 working hours
-    moves:
+    transitions:
       stamped: {title: Đã đóng dấu | Stamped, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -85,15 +85,15 @@ func checkNamesNothingInternal(info *types.Info, tree *ast.File, report reporter
 
 var readingList = regexp.MustCompile(`(?s)# Reading the code\n.*?\n# `)
 
-// checkPromised reports each exported alias, and each exported name that leads to a struct of package casefile.
+// checkPromised reports each exported alias, and each exported name that leads to a struct of the kernel.
 func checkPromised(info *types.Info, tree *ast.File, report reporter) {
 	check := func(name *ast.Ident) {
 		declared := info.Defs[name]
 		if declared == nil || !declared.Exported() {
 			return
 		}
-		if found := casefileStruct(declared.Type(), map[types.Type]bool{}); found != "" {
-			report(name, "%s exposes the struct casefile.%s", name.Name, found)
+		if found := kernelStruct(declared.Type(), map[types.Type]bool{}); found != "" {
+			report(name, "%s exposes the struct %s", name.Name, found)
 		}
 	}
 
@@ -118,9 +118,9 @@ func checkPromised(info *types.Info, tree *ast.File, report reporter) {
 	})
 }
 
-// casefileStruct returns the name of a struct of package casefile that a caller can reach from a type, through its
-// elements, signatures and visible fields, or "" if there is none.
-func casefileStruct(typ types.Type, seen map[types.Type]bool) string {
+// kernelStruct returns the name of a struct of package journal, casefile or decider that a caller can reach from a
+// type, through its elements, signatures and visible fields, or "" if there is none.
+func kernelStruct(typ types.Type, seen map[types.Type]bool) string {
 	if seen[typ] {
 		return ""
 	}
@@ -128,12 +128,13 @@ func casefileStruct(typ types.Type, seen map[types.Type]bool) string {
 
 	if named, ok := types.Unalias(typ).(*types.Named); ok {
 		_, isStruct := named.Underlying().(*types.Struct)
-		if isStruct && named.Obj().Pkg().Path() == module+"engine/casefile" {
-			return named.Obj().Name()
+		kernel := []string{module + "engine/journal", module + "engine/casefile", module + "engine/decider"}
+		if isStruct && slices.Contains(kernel, named.Obj().Pkg().Path()) {
+			return qualifiedName(named.Obj())
 		}
 	}
 	for _, part := range visibleParts(typ) {
-		if found := casefileStruct(part, seen); found != "" {
+		if found := kernelStruct(part, seen); found != "" {
 			return found
 		}
 	}

@@ -45,18 +45,27 @@ import _ "github.com/motcua/motcua/engine/store" // may not import
 
 import "iter"
 import "github.com/motcua/motcua/engine/casefile"
+import "github.com/motcua/motcua/engine/journal"
 
-type Channel = casefile.Channel // is an alias
+type Channel = journal.Channel // is an alias
 
-type Result struct{ Entries map[string][]*casefile.Entry } // exposes the struct casefile.Entry
+type Result struct{ Entries map[string][]*journal.Entry } // exposes the struct journal.Entry
 
 type inner struct{ Refusal casefile.Refusal }
 
 type Outer struct{ inner } // exposes the struct casefile.Refusal
 
-func (Outer) Journal() iter.Seq[casefile.Entry] { return nil } // exposes the struct casefile.Entry
+func (Outer) Journal() iter.Seq[journal.Entry] { return nil } // exposes the struct journal.Entry
 
 var Empty = casefile.Case{} // exposes the struct casefile.Case
+`,
+	"engine/internal/presenter/planted.go": `package planted
+
+import "github.com/motcua/motcua/engine/casefile"
+
+func hasResult(c *casefile.Case) bool { return c.Fold.HasResult } // the working state of a case
+
+func overwrite(c, other *casefile.Case) { c.CopyFrom(other) } // the working state of a case
 `,
 	"engine/store/planted.go": `package planted
 
@@ -142,10 +151,10 @@ var OnCommit = func() {} // a function variable
 
 import "github.com/motcua/motcua/engine/internal/history"
 
-func unitOf(e *history.Entry) string { return e.Gap.Holder.Unit } // only the account says
+func unitOf(e *history.Entry) string { return e.Gap.Assignee.Unit } // only the account says
 
 func isAway(h *history.History) bool {
-	return len(h.Register.Organisation().Absences("an", h.Case.Opened, h.Until)) > 0 // only the account says
+	return len(h.ConfigLog.Organisation().Absences("an", h.Case.Opened, h.Until)) > 0 // only the account says
 }
 `,
 	"engine/auth/signin/planted.go": `package planted

@@ -37,7 +37,7 @@ data:
   name: {type: string, personal: true, title: Name}
   cost: {type: money, title: Cost in pounds}
   promised: {type: date, title: New date}
-clocks:
+timers:
   legal: {title: Decision period, basis: [Planning Act], within: 8 weeks, starts: [check], stops: [done, withdrawn]}
 open: {title: Receive, by: desk, needs: [form, name, cost], issues: receipt, to: check}
 everywhere:
@@ -47,7 +47,7 @@ states:
     owner: desk
     duty: Check the application
     within: 5 working days
-    moves:
+    transitions:
       pass: {title: Pass on, to: assess}
       ask: {title: Ask for papers, needs: [reason, lacks], issues: supplement_request, to: supplement}
   supplement:
@@ -55,13 +55,13 @@ states:
     duty: Follow it up
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Supplied, by: desk, needs: ["plan?"], to: check}
   assess:
     owner: planner
     duty: Decide
     within: 10 working days
-    moves:
+    transitions:
       grant: {title: Grant, issues: result, to: done}
       apologise: {title: Apologise, needs: [reason, promised], issues: apology}
       send_back: {title: Send back, sends_back: true, to: check}
@@ -178,7 +178,7 @@ func (b *borough) work() {
 	}
 	for _, values := range []map[string]any{{}, {"name": "Jo", "cost": "a lot"}, {"name": "Jo", "cost": "1", "size": "2"}} {
 		for _, typed := range []bool{false, true} {
-			_, err := b.op.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "alice", Input: values, Typed: typed}})
+			_, err := b.op.OpenCase(ctx, engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "alice", Input: values, Localised: typed}})
 			b.seeError(err)
 		}
 	}

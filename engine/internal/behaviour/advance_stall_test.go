@@ -23,7 +23,7 @@ legal: {basis: [Bylaw 7]}
 roles: {clerk: Clerk}
 open: {title: Receive, by: clerk, to: check}
 states:
-  check: {owner: clerk, duty: Check, within: 1 working day, moves: {grant: {title: Grant, to: granted}}}
+  check: {owner: clerk, duty: Check, within: 1 working day, transitions: {grant: {title: Grant, to: granted}}}
   granted: {title: Granted, outcome: done}
 `
 

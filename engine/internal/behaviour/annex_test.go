@@ -66,14 +66,14 @@ func checkAnnexBlamesNobody(t *testing.T, file string, wantProcedures, overfullL
 				exceedsTotal := imported.Line == overfullLine && run.class == "remote"
 
 				for _, doc := range run.drive(t, printedRows(t, report, imported, run.class)) {
-					if isLate := doc.Account.LateSeconds > 0; isLate != exceedsTotal {
-						t.Errorf("%s is late: %t, want %t: %q", doc.Number, isLate, exceedsTotal, doc.Account.Notes)
+					if isLate := doc.Breakdown.LateSeconds > 0; isLate != exceedsTotal {
+						t.Errorf("%s is late: %t, want %t: %q", doc.Number, isLate, exceedsTotal, doc.Breakdown.Notes)
 					}
 					if exceedsTotal {
 						continue
 					}
-					if len(doc.Findings) > 0 || len(doc.Account.Shares) > 0 {
-						t.Errorf("%s has the findings %v, and the shares %v", doc.Number, doc.Findings, doc.Account.Shares)
+					if len(doc.Findings) > 0 || len(doc.Breakdown.Shares) > 0 {
+						t.Errorf("%s has the findings %v, and the shares %v", doc.Number, doc.Findings, doc.Breakdown.Shares)
 					}
 				}
 			})

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -42,7 +43,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	if n := ask("chi"); n != nil {
 		t.Errorf("another unit is asked: %+v", n)
 	}
-	mine := func(actor string) (why view.Why, asked bool) {
+	mine := func(actor string) (why view.WorkReason, asked bool) {
 		t.Helper()
 		work, err := c.Cases(t.Context(), view.Query{Mine: actor})
 		if err != nil || len(work.Cases) > 1 {
@@ -95,7 +96,7 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	if isReady(friday.Add(-time.Second)) {
 		t.Errorf("shown without an answer, since %v", found[0].Since)
 	}
-	if c.Entries("ward", id)[len(c.Entries("ward", id))-1].Kind != casefile.Answered {
+	if c.Entries("ward", id)[len(c.Entries("ward", id))-1].Kind != journal.Answered {
 		t.Error("the answer is not the last entry")
 	}
 	var refused *errs.RefusedError
@@ -129,7 +130,7 @@ func TestOneDelayIsOneItem(t *testing.T) {
 		return err
 	}
 	doc := c.CaseOf("ward", id)
-	if item := doc.Item; len(doc.Findings) != 1 || len(item.Findings) != 1 || len(item.Further) > 0 {
+	if item := doc.FindingGroup; len(doc.Findings) != 1 || len(item.Findings) != 1 || len(item.Further) > 0 {
 		t.Fatalf("%+v of %+v", item, doc.Findings)
 	}
 	report, err := report.For(c.Client).Report(t.Context(), report.ReportQuery{All: true, Top: 9})
@@ -140,13 +141,13 @@ func TestOneDelayIsOneItem(t *testing.T) {
 		}
 	}
 	Must(t, answer("an"))
-	if item := c.CaseOf("ward", id).Item; len(item.Asked) > 0 || len(item.Answers) != 1 {
+	if item := c.CaseOf("ward", id).FindingGroup; len(item.Asked) > 0 || len(item.Answers) != 1 {
 		t.Errorf("answered: %+v", item)
 	}
 
 	c.MustDo(id, "pass", "an", friday)
 	Must(t, c.Advance(t.Context(), friday.AddDate(0, 0, 21)))
-	if item := c.CaseOf("ward", id).Item; len(item.Asked) == 0 || len(item.Answers) != 1 {
+	if item := c.CaseOf("ward", id).FindingGroup; len(item.Asked) == 0 || len(item.Answers) != 1 {
 		t.Errorf("late at the next unit too: %+v", item)
 	}
 	Must(t, answer("chi"))

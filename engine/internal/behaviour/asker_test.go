@@ -31,7 +31,7 @@ states:
     owner: desk
     duty: Kiểm tra | Check
     within: 20 working days
-    moves:
+    transitions:
       consult: {title: Hỏi | Consult, to: wait}
       queue: {title: Xếp hàng | Queue, to: queued}
       grant: {title: Cấp | Grant, to: granted}
@@ -39,7 +39,7 @@ states:
     owner: desk
     duty: Chờ | Wait
     within: 1 working day
-    moves:
+    transitions:
       send: {title: Gửi | Send, after: expiry, to: wait}
   wait:
     owner: desk
@@ -48,7 +48,7 @@ states:
     within: 20 working days
     opens:
       safety: {at: safety, within: 2 working days, silence: agrees, with: {about: about, question: plan}}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: check}
   granted: {title: Đã cấp | Granted, outcome: done}
 `
@@ -223,8 +223,8 @@ func TestSilenceDoesNotCountIfOnlyTheAskerHasTheRole(t *testing.T) {
 	a := newAsking(t, strings.Replace(askingWard, "binh: [safety], chi: [safety], dung: [safety]", "dung: [clerk]", 1))
 	request := a.ask("an")
 	a.advance(Monday.AddDate(0, 0, 7))
-	if c := a.CaseOf("ward", request); c.Outcome != nil || !c.Holder.Vacant || !a.request().Vacant {
-		t.Errorf("the request must be open and vacant: %+v, %+v", c.Holder, a.request())
+	if c := a.CaseOf("ward", request); c.Outcome != nil || !c.Assignee.Vacant || !a.request().Vacant {
+		t.Errorf("the request must be open and vacant: %+v, %+v", c.Assignee, a.request())
 	}
 	a.CheckAudit()
 }
@@ -233,8 +233,8 @@ func TestADistrictThatConsentsAnswersWithoutSeeingTheCase(t *testing.T) {
 	a := newAsking(t, askedBrigade, wardAskingBrigade)
 	a.Load(askedBrigade + "answers: [ward]\n")
 	request := a.ask("an")
-	if c := a.CaseOf("brigade", request); c.Outcome != nil || c.Holder.Unit != "prevention" || c.Holder.Vacant || a.request().Vacant {
-		t.Fatalf("with consent: %+v", c.Holder)
+	if c := a.CaseOf("brigade", request); c.Outcome != nil || c.Assignee.Unit != "prevention" || c.Assignee.Vacant || a.request().Vacant {
+		t.Fatalf("with consent: %+v", c.Assignee)
 	}
 	for officer, want := range map[string]bool{"an": true, "hoa": true, "gam": false, "khoa": false} {
 		if a.isWorkOf("brigade", officer, request) != want {

@@ -27,13 +27,13 @@ func init() { testenv.FixProperties(5) }
 // Asked later as of any instant, both report what was true in the first at that instant.
 func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 	t.Parallel()
-	moves := []string{"pass", "consult", "more", "sign", "back", "give", "withdraw", "claim", "release", "agree", "object"}
+	transitions := []string{"pass", "consult", "more", "sign", "back", "give", "withdraw", "claim", "release", "agree", "object"}
 	rapid.Check(t, func(r *rapid.T) {
 		prompt, lazy := VirtualCity(t), VirtualCity(t)
 		both := []*City{prompt, lazy}
 		type moment struct {
 			at    time.Time
-			stood map[string]Standing
+			stood map[string]ComparableState
 		}
 		var past []moment
 		var cases []string
@@ -73,7 +73,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 				district, id := "ward", rapid.SampledFrom(cases).Draw(r, "case")
 				cmd := engine.Command{
 					ID: fmt.Sprintf("move %d", n), At: now,
-					Event: rapid.SampledFrom(moves).Draw(r, "event"), Actor: rapid.SampledFrom([]string{"an", "binh", "chi", "dung"}).Draw(r, "actor"),
+					Event: rapid.SampledFrom(transitions).Draw(r, "event"), Actor: rapid.SampledFrom([]string{"an", "binh", "chi", "dung"}).Draw(r, "actor"),
 				}
 				if cmd.Actor == "dung" {
 					v := prompt.CaseOf("ward", id)
@@ -144,7 +144,7 @@ func (f readOnlyStore) Commit(context.Context, []store.Change) ([]store.Outcome,
 	return nil, f.write("a change")
 }
 
-func (f readOnlyStore) Append(context.Context, string, int64, []store.RegisterRecord) error {
+func (f readOnlyStore) Append(context.Context, string, int64, []store.ConfigLogRecord) error {
 	return f.write("a record")
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/view"
@@ -67,7 +67,7 @@ func (c assigningCity) open(opening engine.Opening, want string) string {
 
 func (c assigningCity) wantOfficer(result engine.Result, want string) {
 	c.T.Helper()
-	if got := entryOf(result).Holder.Officer; got != want {
+	if got := entryOf(result).Assignee.Officer; got != want {
 		c.T.Errorf("after %s, the officer is %q, want %q", entryOf(result).Event, got, want)
 	}
 }
@@ -94,8 +94,8 @@ func TestACaseGoesToTheOfficerWithTheFewest(t *testing.T) {
 func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	c := newAssigningCity(t)
 	id := c.open(deskOpening(""), "an")
-	if holder := c.CaseOf("ward", id).Holder; !holder.AutoAssigned || holder.Returned {
-		t.Errorf("the holder is %+v", holder)
+	if assignee := c.CaseOf("ward", id).Assignee; !assignee.AutoAssigned || assignee.Returned {
+		t.Errorf("the holder is %+v", assignee)
 	}
 	if work := c.CaseIDs(view.Query{Mine: "binh"}); len(work) != 1 {
 		t.Errorf("a colleague may take over %q", work)
@@ -112,8 +112,8 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "thiếu"}}
 	returned, err := c.Do(t.Context(), id, back)
 	Must(t, err)
-	if holder := entryOf(returned).Holder; holder.Officer != "binh" || !holder.Returned || holder.AutoAssigned {
-		t.Errorf("the case goes back to %+v", holder)
+	if assignee := entryOf(returned).Assignee; assignee.Officer != "binh" || !assignee.Returned || assignee.AutoAssigned {
+		t.Errorf("the case goes back to %+v", assignee)
 	}
 	c.CheckAudit()
 }
@@ -123,7 +123,7 @@ func TestWhichCommandsAssignAutomatically(t *testing.T) {
 
 	named := deskOpening("")
 	named.Input[engine.KeyOfficer] = "binh"
-	if id := c.open(named, "binh"); !c.Row("ward", id).Holder.IsLocked() {
+	if id := c.open(named, "binh"); !c.Row("ward", id).Assignee.IsLocked() {
 		t.Error("a named officer's case is not locked")
 	}
 
@@ -155,8 +155,8 @@ func TestAnAutomaticMoveLeavesTheCaseWithTheUnit(t *testing.T) {
 	later.At = Monday.AddDate(0, 0, 3)
 	c.open(later, "an")
 
-	if holder := c.CaseOf("ward", first).Holder; holder.Unit != "office" || holder.Officer != nil {
-		t.Errorf("after its timeout, the case is held by %+v", holder)
+	if assignee := c.CaseOf("ward", first).Assignee; assignee.Unit != "office" || assignee.Officer != nil {
+		t.Errorf("after its timeout, the case is held by %+v", assignee)
 	}
 }
 
@@ -189,7 +189,7 @@ func TestCasesThatComeTogetherAreSharedOut(t *testing.T) {
 
 	load := map[string]int{}
 	for _, result := range results {
-		load[entryOf(result).Holder.Officer]++
+		load[entryOf(result).Assignee.Officer]++
 	}
 	if load["an"] != 5 || load["binh"] != 5 {
 		t.Errorf("the cases go to %v", load)
@@ -203,18 +203,18 @@ func TestAReplayChecksOnlyThatTheAssigneeWasEligible(t *testing.T) {
 	entry := entryOf(c.MustDo(id, "pass", "an", Monday))
 
 	node := core.Unwrap(c.Engine).Node
-	state, err := node.Registers.Refresh(t.Context(), "ward")
+	state, err := node.ConfigLogs.Refresh(t.Context(), "ward")
 	Must(t, err)
 	machine, err := node.Machines.Of(t.Context(), before)
 	Must(t, err)
 
 	// Yen has no post in the office, so an entry that names her is not reproduced.
 	for recorded, want := range map[string]string{"binh": "binh", "chi": "chi", "yen": ""} {
-		entry.Holder.Officer = recorded
-		var replayed casefile.Decision
-		cmd := casefile.CommandOf(machine, before, &entry)
-		Must(t, casefile.DecideIn(machine, state, state.Timeline, before, cmd, entry.At, &replayed))
-		if got := replayed.After().Holder.Officer; got != want {
+		entry.Assignee.Officer = recorded
+		var replayed decider.Decision
+		cmd := decider.CommandOf(machine, before, &entry)
+		Must(t, decider.DecideIn(machine, state, state.Timeline, before, cmd, entry.At, &replayed))
+		if got := replayed.After().Assignee.Officer; got != want {
 			t.Errorf("an assignment to %s is replayed as one to %q", recorded, got)
 		}
 	}

@@ -22,20 +22,20 @@ func TestABaseFromALostHistoryIsRefused(t *testing.T) {
 	why := map[string]any{engine.KeyReason: "x"}
 	for _, at := range []time.Time{Monday, Monday.AddDate(0, 0, 2), Monday.AddDate(0, 0, 3)} { // the last entry, and then an earlier one
 		for _, cmd := range []engine.Command{{Event: engine.Release}, {Event: engine.Remind, Input: why}, Erasure("name")} {
-			cmd.Actor, cmd.Base, cmd.At = "an", lost.BaseAt(id, 2), at
+			cmd.Actor, cmd.IfMatch, cmd.At = "an", lost.ETagAt(id, 2), at
 			_, err := c.Do(t.Context(), id, cmd)
 			if refused, ok := errors.AsType[*errs.RefusedError](err); !ok || !errors.Is(err, errs.ErrConflict) || len(refused.Detail.Since) > 0 {
 				t.Errorf("%s at %v: %v", cmd.Event, at, err)
 			}
 		}
 	}
-	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Release, Actor: "an", Base: c.BaseAt(id, 2)})))
+	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Release, Actor: "an", IfMatch: c.ETagAt(id, 2)})))
 }
 
 func TestEveryResponseNamesTheSameBase(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	opened := c.Open("first")
-	base := c.CaseOf("ward", opened.Case).Base
+	base := c.CaseOf("ward", opened.Case).ETag
 	answer, err := c.Describe(ctx, opened)
 	Must(t, err)
 	replayed, err := c.Describe(ctx, c.Open("first"))
@@ -43,11 +43,11 @@ func TestEveryResponseNamesTheSameBase(t *testing.T) {
 	options, err := c.Options(ctx, opened.Case, engine.Command{})
 	Must(t, err)
 	listed := c.FindCases("ward", view.Query{})[0]
-	if base == "" || answer.Base != base || replayed.Base != base || options.Base != base || listed.Base != base {
-		t.Errorf("case %q, answer %q, replay %q, options %q, list %q", base, answer.Base, replayed.Base, options.Base, listed.Base)
+	if base == "" || answer.ETag != base || replayed.ETag != base || options.ETag != base || listed.ETag != base {
+		t.Errorf("case %q, answer %q, replay %q, options %q, list %q", base, answer.ETag, replayed.ETag, options.ETag, listed.ETag)
 	}
 	for _, text := range []string{"1", "1-", "0-0123456789abcdef", base + "0", "+" + base} {
-		if _, err := c.Do(ctx, opened.Case, engine.Command{Event: engine.Claim, Actor: "an", Base: text}); !errors.Is(err, errs.ErrInvalid) {
+		if _, err := c.Do(ctx, opened.Case, engine.Command{Event: engine.Claim, Actor: "an", IfMatch: text}); !errors.Is(err, errs.ErrInvalid) {
 			t.Errorf("Do with the base %q = %v, want ErrInvalid", text, err)
 		}
 	}
@@ -61,7 +61,7 @@ func TestABaseMayNameAnEntryThatIsDueButNotStored(t *testing.T) {
 	if stored := c.Row("ward", id).Seq; seen.Seq <= stored {
 		t.Fatalf("the query shows entry %d, and the store has %d", seen.Seq, stored)
 	}
-	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Claim, Actor: "an", Base: seen.Base})))
+	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Claim, Actor: "an", IfMatch: seen.ETag})))
 }
 
 // The page after a withdrawal shows the end of the opinion that it recalls, before or after that is delivered.
@@ -80,7 +80,7 @@ func TestABaseHoldsWheneverARelativesNewsIsDelivered(t *testing.T) {
 			Must(t, c.RunOnce(ctx))
 		}
 
-		reopening := engine.Command{Event: engine.Reopen, Actor: "an", Base: seen.Base}
+		reopening := engine.Command{Event: engine.Reopen, Actor: "an", IfMatch: seen.ETag}
 		if _, err := c.Do(ctx, id, WithInput(reopening, engine.KeyReason, "a slip")); err != nil {
 			t.Errorf("delivered: %t: %v", isDelivered, err)
 		}
@@ -98,13 +98,13 @@ func TestAProgramAnswersOnlyTheInputThatItRead(t *testing.T) {
 	if first.TaskID == second.TaskID || second.Task != first.Task {
 		t.Errorf("task %q has the id %q before and after the correction", second.Task, first.TaskID)
 	}
-	for _, x := range []struct{ base, code string }{{"", "no_base"}, {first.Base, "stale"}} {
+	for _, x := range []struct{ base, code string }{{"", "if_match_required"}, {first.ETag, "stale"}} {
 		answer := found
-		answer.Actor, answer.Base = engine.ActorProgram, x.base
+		answer.Actor, answer.IfMatch = engine.ActorProgram, x.base
 		if _, err := c.Do(ctx, id, answer); RefusalCode(err) != x.code {
 			t.Errorf("want %s: %v", x.code, err)
 		}
 	}
-	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: found.Event, Input: found.Input, Actor: engine.ActorProgram, Base: second.Base})))
+	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: found.Event, Input: found.Input, Actor: engine.ActorProgram, IfMatch: second.ETag})))
 	c.CheckAudit()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
@@ -32,7 +33,7 @@ func wantNotes(c *City, b engine.Batch, want ...int) {
 	got := make([]int, len(b.Cases))
 	for i, one := range b.Cases {
 		for _, e := range c.Entries("ward", one.Ref) {
-			if e.Kind == casefile.Noted {
+			if e.Kind == journal.Noted {
 				got[i]++
 			}
 		}
@@ -47,7 +48,7 @@ func TestARefusalStopsNoOtherCaseOfABatch(t *testing.T) {
 	b := noteBatch(c)
 	b.Command = engine.Command{Event: "pass"}
 	for i := range b.Cases {
-		b.Cases[i].Base = c.CaseOf("ward", b.Cases[i].Ref).Base
+		b.Cases[i].IfMatch = c.CaseOf("ward", b.Cases[i].Ref).ETag
 	}
 	c.MustDo(b.Cases[1].Ref, engine.Claim, "an", time.Time{})
 	var progress []int
@@ -110,7 +111,7 @@ func TestAFaultyBatchSendsNothing(t *testing.T) {
 		"a case named twice": {func(b *engine.Batch) { b.Cases[2].Ref = number }, errs.ErrInvalid},
 		"a value":            {func(b *engine.Batch) { b.Command.Input = map[string]any{"size": "4"} }, errs.ErrInvalid},
 		"a document":         {func(b *engine.Batch) { b.Command.Input = map[string]any{"form": engine.OnPaper} }, errs.ErrInvalid},
-		"a shared base":      {func(b *engine.Batch) { b.Command.Base = "1-0123456789abcdef" }, errs.ErrInvalid},
+		"a shared base":      {func(b *engine.Batch) { b.Command.IfMatch = "1-0123456789abcdef" }, errs.ErrInvalid},
 		"a transaction":      {func(b *engine.Batch) { b.Command.InTx = func(context.Context, *sql.Tx) error { return nil } }, errs.ErrInvalid},
 	} {
 		b := engine.Batch{Command: good.Command, Cases: slices.Clone(good.Cases)}

@@ -55,9 +55,9 @@ func BenchmarkDo(b *testing.B) {
 	}
 }
 
-// BenchmarkReadRegisters has a new engine read the registers of 100 copies of a sample ward. It
+// BenchmarkReadConfigLogs has a new engine read the registers of 100 copies of a sample ward. It
 // reports the time and the memory that is kept, for each ward.
-func BenchmarkReadRegisters(b *testing.B) {
+func BenchmarkReadConfigLogs(b *testing.B) {
 	const wards = 100
 	sample, err := procedures.District("phuong-hoan-kiem")
 	Must(b, err)

@@ -17,9 +17,9 @@ import (
 func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	ctx, s, files := t.Context(), memory.New(memory.Config{Virtual: true}), release(1, ownBorough)
 	licence := files["rules/licence.yaml"]
-	moves := "moves: {send_reminder: {title: Write to the applicant}, refer: {title: Refer, to: sign}, "
-	licence.Data = []byte(Replaced(string(licence.Data), "moves: {", moves) +
-		"  sign: {owner: clerk, duty: Sign, within: 2 working days, moves: {grant: {to: granted}}}\n")
+	transitions := "transitions: {send_reminder: {title: Write to the applicant}, refer: {title: Refer, to: sign}, "
+	licence.Data = []byte(Replaced(string(licence.Data), "transitions: {", transitions) +
+		"  sign: {owner: clerk, duty: Sign, within: 2 working days, transitions: {grant: {to: granted}}}\n")
 	aliceWith := func(builtins []string) (*City, *engine.Client) {
 		c := OpenCity(t, engine.Config{Store: s, Files: files, Builtins: builtins})
 		return c, c.AsOfficer("borough", "alice")

@@ -37,7 +37,7 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 		do(c, engine.Release, "an", "Load", "Commit") // the cached case would refuse this
 		do(other, engine.Claim, "an")
 		do(other, engine.Release, "an")
-		do(c, engine.Claim, "an", "Commit", "Register", "Load", "Commit") // the first commit conflicts
+		do(c, engine.Claim, "an", "Commit", "ConfigLog", "Load", "Commit") // the first commit conflicts
 		do(c, engine.Release, "an", "Load", "Commit")
 		time.Sleep(time.Minute)
 		do(c, engine.Claim, "an", "Items", "Load", "Commit") // planned files are checked from time to time

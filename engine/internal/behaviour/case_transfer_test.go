@@ -22,6 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -39,7 +40,7 @@ data:
   owner: {title: Owner, type: string, personal: true}
   area: {title: Area, type: integer}
 documents: {plan: Plan}
-clocks:
+timers:
   legal: {title: Legal, basis: [A decree], within: 5 working days}
 open: {title: Receive, by: [one_stop, applicant], needs: [owner, area, "plan?"], issues: receipt, when: data.area < 100, to: check}
 states:
@@ -47,7 +48,7 @@ states:
     owner: one_stop
     duty: Check
     within: 2 working days
-    moves:
+    transitions:
       measure: {title: Measure, needs: [area]}
       ask: {title: Ask, needs: [reason, lacks], issues: supplement_request, to: lacking}
       grant: {title: Grant, to: ready}
@@ -57,7 +58,7 @@ states:
     duty: Wait
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Supplied, needs: ["plan?"], to: check}
       lapse: {title: Lapse, after: expiry, to: refused}
   ready:
@@ -65,7 +66,7 @@ states:
     duty: Hand over
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       give: {title: Give, issues: result, to: granted}
       archive: {title: Archive, after: expiry, to: granted}
   granted: {title: Granted, outcome: done}
@@ -75,7 +76,7 @@ states:
 // arrivals is a store that shows the opening of each successor to a function, which may fail or change it.
 type arrivals struct {
 	store.Store
-	intercept func(*casefile.Entry) error
+	intercept func(*journal.Entry) error
 }
 
 func (s *arrivals) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
@@ -156,7 +157,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		time.Sleep(time.Second)
 		first := k.open("east", k.upload("plan"))
 		Must(t, k.do("east", first, "ask", map[string]any{"reason": "More", engine.KeyItems: []string{"A photo"}}))
-		Must(t, k.do("east", first, "supplied", map[string]any{casefile.ExtraDocumentName(1): k.upload("photo")}))
+		Must(t, k.do("east", first, "supplied", map[string]any{journal.ExtraDocumentName(1): k.upload("photo")}))
 		time.Sleep(24 * time.Hour)
 		second := k.transfer("east", first, "west")
 
@@ -183,7 +184,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		Must(t, ErrOf(k.InDistrict("west").Do(t.Context(), second, erasure)))
 		third := k.CaseOf("east", k.transfer("west", second, "east"))
 		text := render.Text(third, i18n.EN)
-		if len(third.Trail) != 2 || third.Values["owner"] != "" || !strings.Contains(text, doc.Number+", transferred") {
+		if len(third.EarlierCases) != 2 || third.Values["owner"] != "" || !strings.Contains(text, doc.Number+", transferred") {
 			t.Errorf("the case has come back as:\n%s", text)
 		}
 
@@ -209,8 +210,8 @@ func TestATransferCountsAgainstItsSenderOnly(t *testing.T) {
 
 		query := report.OverviewQuery{Period: view.WeeksUntil(calendar.DateOf(time.Now().Date())+1, 8)}
 		for ward, want := range map[string]report.Counts{
-			"east": {Received: 1, Missed: 1, FirstPromised: 1, BuckPassing: 1},
-			"west": {Received: 1, OnTime: 1, FirstPromised: 1, FirstPromiseKept: 1},
+			"east": {Received: 1, Missed: 1, OriginalDueCases: 1, BuckPassing: 1},
+			"west": {Received: 1, OnTime: 1, OriginalDueCases: 1, OriginalDueKept: 1},
 		} {
 			for _, scope := range []string{ward, ""} {
 				doc, err := report.For(k.InDistrict(scope)).Overview(t.Context(), query)
@@ -284,8 +285,8 @@ func TestWhatATransferRefuses(t *testing.T) {
 		want("final", id, engine.Void, anyReason)
 
 		ready := k.open("east", nil)
-		if trail := k.CaseOf("east", ready).Trail; len(trail) > 0 {
-			t.Errorf("a new case continues %v, which has a successor", trail)
+		if chain := k.CaseOf("east", ready).EarlierCases; len(chain) > 0 {
+			t.Errorf("a new case continues %v, which has a successor", chain)
 		}
 		Must(t, k.do("east", ready, "grant", nil))
 		want("final", ready, engine.Transfer, toDistrict("west"))
@@ -295,7 +296,7 @@ func TestWhatATransferRefuses(t *testing.T) {
 func TestAVoidedSuccessorDoesNotCancelTheFirstPromise(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", nil)
-		want := k.CaseOf("east", first).FirstPromise.Due
+		want := k.CaseOf("east", first).OriginalDue.Due
 		second := k.transfer("east", first, "west")
 		Must(t, k.do("west", second, engine.Void, anyReason))
 		Must(t, ErrOf(k.AsOfficer("west", "son").Do(t.Context(), second, engine.Command{Event: engine.Confirm})))
@@ -303,8 +304,8 @@ func TestAVoidedSuccessorDoesNotCancelTheFirstPromise(t *testing.T) {
 		Must(t, k.RunOnce(t.Context()))
 
 		again := k.CaseOf("east", k.refile("east", first, nil))
-		if len(again.Trail) != 1 || !again.FirstPromise.Due.Equal(want) {
-			t.Errorf("the refiling has the trail %v and the first promise %v, want one case and %v", again.Trail, again.FirstPromise.Due, want)
+		if len(again.EarlierCases) != 1 || !again.OriginalDue.Due.Equal(want) {
+			t.Errorf("the refiling has the trail %v and the first promise %v, want one case and %v", again.EarlierCases, again.OriginalDue.Due, want)
 		}
 		k.CheckAudit()
 	})
@@ -333,7 +334,7 @@ func TestARefusedSuccessorReopensTheFirstCase(t *testing.T) {
 
 func TestALateSuccessorCountsFromItsArrival(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
-		k.arrivals.intercept = func(*casefile.Entry) error { return store.ErrUnavailable }
+		k.arrivals.intercept = func(*journal.Entry) error { return store.ErrUnavailable }
 		first := k.open("east", nil)
 		second := k.transfer("east", first, "west")
 		if to := k.CaseOf("east", first).TransferredTo; to.District != "west" || to.Number != "" {
@@ -359,8 +360,8 @@ func TestALateSuccessorCountsFromItsArrival(t *testing.T) {
 
 func TestTheAuditChecksATrailAgainstTheOtherDistrict(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
-		k.arrivals.intercept = func(opening *casefile.Entry) error {
-			opening.Opening.Predecessor.Trail[0].Unit = "land"
+		k.arrivals.intercept = func(opening *journal.Entry) error {
+			opening.Opening.Predecessor.EarlierCases[0].Unit = "land"
 			return nil
 		}
 		k.transfer("east", k.open("east", nil), "west")
@@ -382,8 +383,8 @@ func TestATrailTellsWhichRefilingBroughtANewFile(t *testing.T) {
 			time.Sleep(time.Hour)
 			Must(t, k.RunOnce(t.Context()))
 		}
-		if trail := k.Row("east", id).Predecessor.Trail; len(trail) != 2 || trail[0].IsRenewed || !trail[1].IsRenewed {
-			t.Errorf("the trail is %+v", trail)
+		if chain := k.Row("east", id).Predecessor.EarlierCases; len(chain) != 2 || chain[0].IsRenewed || !chain[1].IsRenewed {
+			t.Errorf("the trail is %+v", chain)
 		}
 		k.CheckAudit()
 	})
@@ -469,8 +470,8 @@ func TestATransferAfterARolloutLeavesNoDoubt(t *testing.T) {
 		time.Sleep(time.Hour)
 
 		doc := k.CaseOf("west", k.transfer("east", first, "west"))
-		if doc.Version != 1 || doc.Doubt != "" {
-			t.Errorf("the successor has version %d and the doubt %q, want version 1 and none", doc.Version, doc.Doubt)
+		if doc.Version != 1 || doc.Caveat != "" {
+			t.Errorf("the successor has version %d and the doubt %q, want version 1 and none", doc.Version, doc.Caveat)
 		}
 	})
 }

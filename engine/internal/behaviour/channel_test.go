@@ -7,9 +7,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,7 +17,7 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	cmd := engine.Command{ID: "1", Event: "pass", At: Monday.Add(time.Hour)}
-	through := func(channel casefile.Channel) (engine.Result, error) {
+	through := func(channel journal.Channel) (engine.Result, error) {
 		return c.As(view.Identity{District: "ward", Officer: "an", Channel: channel}).Do(t.Context(), id, cmd)
 	}
 	if _, err := through(auth.WithToken); err != nil {

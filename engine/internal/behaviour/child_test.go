@@ -37,7 +37,7 @@ func openedAndJoined(t *testing.T, s store.Store) {
 	at := Monday.Add(time.Hour)
 	parent, child := c.Consult(at)
 	v := c.Row("police", child)
-	if v.Holder.Unit != "hq" || !v.Opened.Equal(at) || v.Parent.Case != parent || v.Parent.District != "ward" {
+	if v.Assignee.Unit != "hq" || !v.Opened.Equal(at) || v.Parent.Case != parent || v.Parent.District != "ward" {
 		t.Fatalf("child: %+v", v)
 	}
 	answered := Monday.Add(26 * time.Hour)
@@ -134,7 +134,7 @@ func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 	county := strings.Replace(Police, "district: police", "district: county", 1)
 	c.Load(county)
 	began := Monday.Add(2 * time.Hour).Add(time.Microsecond)
-	if x := c.Row("county", v.Children[0].ID); x.Holder.Unit != "hq" || x.Opened.Before(began) || x.Opened.After(began.Add(time.Millisecond)) {
+	if x := c.Row("county", v.Children[0].ID); x.Assignee.Unit != "hq" || x.Opened.Before(began) || x.Opened.After(began.Add(time.Millisecond)) {
 		t.Errorf("child: %+v", x)
 	}
 	cmd := engine.Command{Event: "agree", Actor: "dung", At: Monday.Add(3 * time.Hour)}

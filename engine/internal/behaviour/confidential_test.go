@@ -20,6 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
@@ -89,7 +90,7 @@ func TestOnlyThoseWhoWorkOnAConfidentialCaseReadIt(t *testing.T) {
 	p := newConfidential(t, true)
 	for who, reads := range map[[2]string]bool{{"ward", "an"}: true, {"ward", "dung"}: true, {"ward", "em"}: false, {"province", "huong"}: false} {
 		client := p.AsOfficer(who[0], who[1]).InDistrict("ward")
-		if doc, err := client.Case(t.Context(), p.id); err != nil || len(doc.Journal) < 5 {
+		if doc, err := client.Case(t.Context(), p.id); err != nil || len(doc.History) < 5 {
 			t.Errorf("%s does not see its entries: %v", who[1], err)
 		}
 		var all strings.Builder
@@ -131,15 +132,15 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 		Event: engine.Exclude, Actor: "an",
 		Input: map[string]any{"officer": "chi", engine.KeyReason: "because"},
 	})
-	if holder := p.Row("ward", p.id).Holder; holder.Unit != "office" || holder.Officer != "" {
-		t.Errorf("it is held by %+v", holder)
+	if assignee := p.Row("ward", p.id).Assignee; assignee.Unit != "office" || assignee.Officer != "" {
+		t.Errorf("it is held by %+v", assignee)
 	}
 	// A second reader confirms, and no head who is not one.
-	try("", engine.Command{Event: casefile.EventVoid, Actor: "dung", Input: anyReason})
-	hidden(engine.Command{Event: casefile.EventConfirm, Actor: "son"})
-	hidden(engine.Command{Event: casefile.EventConfirm, Actor: "chi"})
-	try(casefile.CodeNotYours, engine.Command{Event: casefile.EventConfirm, Actor: "dung"})
-	try("", engine.Command{Event: casefile.EventConfirm, Actor: "an"})
+	try("", engine.Command{Event: journal.EventVoid, Actor: "dung", Input: anyReason})
+	hidden(engine.Command{Event: journal.EventConfirm, Actor: "son"})
+	hidden(engine.Command{Event: journal.EventConfirm, Actor: "chi"})
+	try(casefile.CodeNotYours, engine.Command{Event: journal.EventConfirm, Actor: "dung"})
+	try("", engine.Command{Event: journal.EventConfirm, Actor: "an"})
 	p.CheckAudit()
 }
 
@@ -151,8 +152,8 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 	files := []source.File{DistrictFile(Replaced(p.file, "chi: [boss], ", ""))}
 	doc, err := admin.For(p.AsOfficer("ward", "gam")).LoadDistricts(t.Context(), files, admin.LoadOptions{})
 	Must(t, err)
-	if holder := p.Row("ward", p.id).Holder; holder.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
-		t.Errorf("it is held by %+v, and she is told of %+v", holder, doc.Districts[0].Reorganised)
+	if assignee := p.Row("ward", p.id).Assignee; assignee.Officer != "" || len(doc.Districts[0].Reorganised) > 0 {
+		t.Errorf("it is held by %+v, and she is told of %+v", assignee, doc.Districts[0].Reorganised)
 	}
 }
 
@@ -222,8 +223,8 @@ func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
 			}
 			Must(t, ErrOf(client.Describe(ctx, done)))
 			doc, err := moi.Case(ctx, id)
-			if Must(t, err); !doc.IsReadable || doc.Holder.Vacant || len(doc.Readers) != 1 || doc.Readers[0].ID != "moi" {
-				t.Errorf("she sees %+v, with the readers %v", doc.Holder, doc.Readers)
+			if Must(t, err); !doc.IsReadable || doc.Assignee.Vacant || len(doc.Readers) != 1 || doc.Readers[0].ID != "moi" {
+				t.Errorf("she sees %+v, with the readers %v", doc.Assignee, doc.Readers)
 			}
 			Must(t, ErrOf(moi.Do(ctx, id, engine.Command{Event: "pass"})))
 			c.CheckAudit()
@@ -371,8 +372,8 @@ func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
 
 		figures, err := report.For(with.AsOfficer("ward", officer)).Procedure(t.Context(), "secret", "2026")
 		Must(t, err)
-		if (len(figures.Moves) > 0) != (want > 0) || (figures.Pending > 0 && want == 0) {
-			t.Errorf("the map of %s counts %d pending cases, and the moves %+v", officer, figures.Pending, figures.Moves)
+		if (len(figures.Transitions) > 0) != (want > 0) || (figures.Pending > 0 && want == 0) {
+			t.Errorf("the map of %s counts %d pending cases, and the moves %+v", officer, figures.Pending, figures.Transitions)
 		}
 	}
 	audited := func(officer string) int {

@@ -21,7 +21,7 @@ func TestOpenReportsAllErrorsOfAConfigurationAtOnce(t *testing.T) {
 		Definitions: []*procedure.Definition{nil}, Plugins: []engine.Plugin{nil, plugin, plugin},
 		Files: fstest.MapFS{"broken.yaml": {Data: []byte("language: 1\ncalendar: broken\n")}},
 	})
-	if _, hasFaults := errors.AsType[*source.Error](err); !errors.Is(err, errs.ErrInvalid) || !hasFaults {
+	if _, hasDiagnostics := errors.AsType[*source.Error](err); !errors.Is(err, errs.ErrInvalid) || !hasDiagnostics {
 		t.Fatalf("got %v, want an ErrInvalid that carries the errors of the file", err)
 	}
 	names := []string{"Config.Store", "UploadQuota", "HandlerTimeout", "Poll", "Lease", "Definitions[0]", "Plugins[0]", "Plugins[2]"}

@@ -18,6 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/sla"
 	"github.com/motcua/motcua/engine/view"
@@ -123,12 +124,12 @@ func (w *erring) work(id string) {
 // correct asks for a correction or answers the request, and checks that no lateness is lost by it.
 func (w *erring) correct(id string) {
 	late := w.lateness()
-	account := w.CaseOf("ward", id).Account
+	breakdown := w.CaseOf("ward", id).Breakdown
 	before := w.Row("ward", id)
 	isAnswer := func(event string) bool { return event == engine.Confirm || event == engine.Decline }
 	if before.Pending == nil {
 		w.act(id, func(event string) bool {
-			return casefile.IsCorrection(event) && (event != engine.Void || before.Seq%3 == 0)
+			return journal.IsCorrection(event) && (event != engine.Void || before.Seq%3 == 0)
 		})
 	}
 	switch oneOf(w, "answer", "confirm", "confirm", "confirm", "any", "later") {
@@ -139,22 +140,22 @@ func (w *erring) correct(id string) {
 	}
 	after := w.Row("ward", id)
 	still := w.lateness()
-	isCorrected := slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], func(e casefile.Entry) bool {
+	isCorrected := slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], func(e journal.Entry) bool {
 		return e.Correction != nil && !e.Kind.IsAnnotation()
 	})
 	// A voided duplicate counts nowhere, and a reopened case meets the closures declared since its end.
 	mayVanish := (after.Voided || after.Calendar != before.Calendar) && isCorrected
 	// A later time of receipt may refute the lateness.
 	mayVanish = mayVanish || slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], postponesReceipt)
-	accountNow := w.CaseOf("ward", id).Account
-	if lateSteps(accountNow) < lateSteps(account) && !mayVanish {
+	breakdownNow := w.CaseOf("ward", id).Breakdown
+	if lateSteps(breakdownNow) < lateSteps(breakdown) && !mayVanish {
 		w.r.Fatalf("a late step vanished from the account: %s", EntryKinds(w.Entries("ward", id)))
 	}
-	if accountNow.LateSeconds < account.LateSeconds && !mayVanish {
-		w.r.Fatalf("the lateness fell from %d s to %d s: %s", account.LateSeconds, accountNow.LateSeconds, EntryKinds(w.Entries("ward", id)))
+	if breakdownNow.LateSeconds < breakdown.LateSeconds && !mayVanish {
+		w.r.Fatalf("the lateness fell from %d s to %d s: %s", breakdown.LateSeconds, breakdownNow.LateSeconds, EntryKinds(w.Entries("ward", id)))
 	}
 
-	mayLoseFinding := mayVanish || areSharesOutgrown(account, accountNow)
+	mayLoseFinding := mayVanish || areSharesOutgrown(breakdown, breakdownNow)
 	for _, x := range late {
 		if !slices.Contains(still, x) && !(mayLoseFinding && strings.HasPrefix(x, id)) {
 			w.r.Fatalf("%s vanished from the report: %s", x, EntryKinds(w.Entries("ward", id)))
@@ -162,11 +163,11 @@ func (w *erring) correct(id string) {
 	}
 }
 
-func postponesReceipt(e casefile.Entry) bool { return e.PostponesReceipt() }
+func postponesReceipt(e journal.Entry) bool { return e.PostponesReceipt() }
 
 // areSharesOutgrown reports whether a case has become so much later that overdue names nobody in the ward, although
 // none of their shares has shrunk. A share is named from a fifth, or from eight hours.
-func areSharesOutgrown(before, after *view.Account) bool {
+func areSharesOutgrown(before, after *view.TimeBreakdown) bool {
 	was, _ := wardShares(before)
 	is, total := wardShares(after)
 
@@ -184,9 +185,9 @@ func areSharesOutgrown(before, after *view.Account) bool {
 }
 
 // wardShares returns the shares of the ward's parties by "unit/officer", and the total of everybody's shares.
-func wardShares(account *view.Account) (shares map[string]time.Duration, total time.Duration) {
+func wardShares(breakdown *view.TimeBreakdown) (shares map[string]time.Duration, total time.Duration) {
 	shares = map[string]time.Duration{}
-	for _, share := range account.Shares {
+	for _, share := range breakdown.Shares {
 		charged := time.Duration(share.Seconds) * time.Second
 		total += charged
 		if party := share.Party; Deref(party.District) == "ward" {
@@ -197,9 +198,9 @@ func wardShares(account *view.Account) (shares map[string]time.Duration, total t
 }
 
 // lateSteps returns the number of steps in which a case has an excess of its own.
-func lateSteps(account *view.Account) (n int) {
-	for _, row := range account.Steps {
-		if row.Step != nil && row.AllowedSeconds != nil && row.ExcessSeconds > 0 {
+func lateSteps(breakdown *view.TimeBreakdown) (n int) {
+	for _, row := range breakdown.Steps {
+		if row.Step != nil && row.AllowedSeconds != nil && row.OverrunSeconds > 0 {
 			n++
 		}
 	}
@@ -222,7 +223,7 @@ func (w *erring) lateness() (late []string) {
 	return late
 }
 
-func (w *erring) changeRegister() {
+func (w *erring) changeConfigLog() {
 	switch oneOf(w, "change", "closure", "officer", "office") {
 	case "closure":
 		day := w.now.AddDate(0, 0, rapid.IntRange(-3, 3).Draw(w.r, "day")).Format(time.DateOnly)
@@ -247,27 +248,27 @@ func (w *erring) pass(d time.Duration) {
 // checkTime checks that every second from the receipt to the result is in exactly one span.
 func (w *erring) checkTime(id string) {
 	shown := w.CaseOf("ward", id)
-	w.CheckAccount(&shown)
+	w.CheckBreakdown(&shown)
 
 	var covered time.Duration
-	for _, span := range shown.Account.Spans {
+	for _, span := range shown.Breakdown.Spans {
 		covered += span.To.Sub(span.From)
 	}
 
 	end := w.now
-	if shown.Settled != nil {
-		end = *shown.Settled
+	if shown.Resolved != nil {
+		end = *shown.Resolved
 	}
 	start := w.Row("ward", id).CountsFrom()
 	if want := end.Truncate(time.Second).Sub(start.Truncate(time.Second)); covered != want {
-		w.r.Fatalf("%s: the spans cover %v of %v: %+v", id, covered, want, shown.Account.Spans)
+		w.r.Fatalf("%s: the spans cover %v of %v: %+v", id, covered, want, shown.Breakdown.Spans)
 	}
 }
 
 // checkDues checks what each correction of a case did to its timers, and counts the corrections.
 func (w *erring) checkDues(id string, seen map[string]int) {
 	c, open := &casefile.Case{}, &casefile.Case{} // open is the case when it last was so
-	var ledger casefile.FirstPromiseLedger
+	var ledger casefile.OriginalDueLedger
 	for _, e := range w.Entries("ward", id) {
 		wasEnded := c.Ended()
 		if !wasEnded {
@@ -279,11 +280,11 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 		if x == nil {
 			continue
 		}
-		if seen[string(e.Kind)]++; e.Kind == casefile.Reopened && !x.Stated.IsZero() {
+		if seen[string(e.Kind)]++; e.Kind == journal.Reopened && !x.Stated.IsZero() {
 			seen["lapse cancelled"]++
 		}
 		isConfirmed := x.Request > 0 && e.Actor != x.By && slices.Contains([]string{"an", "chi", "tam"}, e.Actor) || x.Alone && e.Actor == "tam"
-		if !isConfirmed && !e.Kind.IsAnnotation() && e.Kind != casefile.Corrected {
+		if !isConfirmed && !e.Kind.IsAnnotation() && e.Kind != journal.Corrected {
 			w.r.Fatalf("%s: no head confirmed entry %d", id, e.Seq)
 		}
 		if !wasEnded && hidesLaterDue(&ledger, &e, open, c) {
@@ -293,7 +294,7 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 			continue
 		}
 		isBackdated := c.Arrived.Before(open.Arrived) // by this entry or, if it reopens the case, by one after the end
-		for _, name := range []string{"legal", sla.Step} {
+		for _, name := range []string{"legal", sla.StepTimer} {
 			was, is := open.Timer(name), c.Timer(name)
 			isLater := !was.Due.IsZero() && (is.Due.IsZero() || is.Due.After(was.Due)) || is.Limit.N > was.Limit.N
 			switch {
@@ -301,7 +302,7 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 				w.r.Fatalf("%s: entry %d moves the first due of %s from %v to %v", id, e.Seq, name, was.FirstDue, is.FirstDue)
 			case was.Expired && (isLater || !is.Expired):
 				w.r.Fatalf("%s: entry %d gives the expired %s more time", id, e.Seq, name)
-			case isLater && (e.Kind != casefile.Corrected || !isConfirmed):
+			case isLater && (e.Kind != journal.Corrected || !isConfirmed):
 				w.r.Fatalf("%s: entry %d moves the due of %s later, unconfirmed", id, e.Seq, name)
 			case isLater:
 				seen["later due"]++
@@ -311,17 +312,17 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 }
 
 // hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
-func hidesLaterDue(ledger *casefile.FirstPromiseLedger, e *casefile.Entry, before, after *casefile.Case) bool {
+func hidesLaterDue(ledger *casefile.OriginalDueLedger, e *journal.Entry, before, after *casefile.Case) bool {
 	was, is := before.Timer("legal"), after.Timer("legal")
 	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
 		return false
 	}
 
-	isOfEntry := func(d casefile.Deduction) bool {
-		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.VouchedBy == casefile.VouchedByOffice
+	isOfEntry := func(d journal.Postponement) bool {
+		return d.Entry == e.Seq && d.To.Equal(is.Due) && d.AttestedBy == journal.AttestedByOffice
 	}
-	return !slices.ContainsFunc(ledger.FirstPromises, func(p casefile.FirstPromise) bool {
-		return slices.ContainsFunc(p.Deductions, isOfEntry)
+	return !slices.ContainsFunc(ledger.OriginalDues, func(p journal.OriginalDue) bool {
+		return slices.ContainsFunc(p.Postponements, isOfEntry)
 	})
 }
 
@@ -367,7 +368,7 @@ func TestCorrectionsHideNothing(t *testing.T) {
 			case "pass":
 				w.pass(oneOf(w, "time", 25*time.Hour, 73*time.Hour, 3*time.Hour, time.Minute))
 			case "register":
-				w.changeRegister()
+				w.changeConfigLog()
 			}
 		}
 		report := w.report()

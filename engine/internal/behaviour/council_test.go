@@ -33,14 +33,14 @@ title: Request for information
 legal: {basis: [Information Act]}
 roles: {clerk: Clerk}
 data: {subject: {type: string, title: Subject}}
-clocks: {legal: {title: Time to answer, basis: [Information Act], within: 20 working days}}
+timers: {legal: {title: Time to answer, basis: [Information Act], within: 20 working days}}
 open: {title: Receive, by: clerk, needs: [subject], to: search}
 states:
   search:
     owner: clerk
     duty: Search the records
     within: 10 working days
-    moves:
+    transitions:
       disclose: {title: Disclose, issues: result, to: disclosed}
   disclosed: {title: Disclosed, outcome: done}
 `
@@ -197,7 +197,7 @@ func TestEveryLimitOfAChildCaseIsAStep(t *testing.T) {
 		t.Errorf("the result of a child case is %+v, want it neither overdue nor missed", request.Result)
 	}
 	expiries := 0
-	for _, entry := range request.Journal {
+	for _, entry := range request.History {
 		if entry.Kind != view.EntryExpired {
 			continue
 		}

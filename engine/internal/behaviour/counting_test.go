@@ -137,7 +137,7 @@ func TestTheAuditListsAReplacementThatNeededMoreTime(t *testing.T) {
 		}
 		c.MustDo(opened.Case, "sign", "chi", march(x.signed, 9))
 
-		if listed := listedUnder(c, auditview.CheckFirstPromise); slices.Contains(listed, opened.Number) != x.isListed {
+		if listed := listedUnder(c, auditview.CheckOriginalDue); slices.Contains(listed, opened.Number) != x.isListed {
 			t.Errorf("%+v: the audit lists %q, and the replacement is %s", x, listed, opened.Number)
 		}
 	}

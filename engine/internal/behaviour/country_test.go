@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/register"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/report"
@@ -257,8 +257,8 @@ func TestNoMetadataIsStoredOfALostRegister(t *testing.T) {
 
 func TestMetadataKeepsNothingOfAnErasedLogin(t *testing.T) {
 	c, ctx := newNation(t, 1), t.Context()
-	Must(t, admin.For(c.newNode(nil).InDistrict("ward-0")).ForgetOfficer(ctx, "an"))
-	var meta register.Metadata
+	Must(t, admin.For(c.newNode(nil).InDistrict("ward-0")).EraseOfficer(ctx, "an"))
+	var meta configlog.Metadata
 	value, _ := c.Item(ctx, kv.Metadata.Kind(), "ward-0", "")
 	if json.Unmarshal(value, &meta) == nil && meta.Logins != nil && meta.MayHaveLogin("an-0", false) {
 		t.Errorf("the metadata is %s", value)

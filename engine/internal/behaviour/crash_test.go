@@ -68,8 +68,8 @@ var quick = map[string]string{
 	"permit": strings.NewReplacer(
 		"within: 5 working days", "within: 3 hours", ", warn_at: [1 working day after]", ", warn_at: [50%, 1 hour after]",
 		"{legal: 3 working days}", "{legal: 1 hour}",
-		"    duty: Kiểm tra | Check\n    within: 1 working day\n    moves:\n",
-		"    duty: Kiểm tra | Check\n    within: 1 hour\n    moves:\n      late: {title: Chuyển ký | Passed on, after: expiry, to: sign}\n",
+		"    duty: Kiểm tra | Check\n    within: 1 working day\n    transitions:\n",
+		"    duty: Kiểm tra | Check\n    within: 1 hour\n    transitions:\n      late: {title: Chuyển ký | Passed on, after: expiry, to: sign}\n",
 		"within: 3 working days", "within: 4 hours",
 		"    duty: Ký | Sign\n    within: 1 working day\n", "    duty: Ký | Sign\n    within: 1 hour\n",
 		"within: 5 days", "within: 2 hours",
@@ -258,7 +258,7 @@ func newHarness(t *testing.T, kind string) *harness {
 const loadDeadline = time.Minute
 
 // round starts the load, kills it once life has passed since its first acknowledged command, and checks the store.
-func (h *harness) round(life time.Duration) {
+func (h *harness) round(lifetime time.Duration) {
 	h.t.Helper()
 	ctx, cancel := context.WithTimeout(h.t.Context(), loadDeadline)
 	defer cancel()
@@ -276,7 +276,7 @@ func (h *harness) round(life time.Duration) {
 	n := 0
 	for lines := bufio.NewScanner(out); lines.Scan(); n++ {
 		if kill == nil { // it works
-			kill = time.AfterFunc(life, func() { _ = cmd.Process.Kill() })
+			kill = time.AfterFunc(lifetime, func() { _ = cmd.Process.Kill() })
 		}
 		var id, district, caseID string
 		var seq int64
@@ -323,8 +323,8 @@ func (h *harness) check() {
 		if v.Ended() {
 			continue
 		}
-		if v.State == "check" && v.Visit.Due.Before(now) {
-			h.t.Fatalf("case %s: its timer of %s has not fired by %s", v.ID, v.Visit.Due, now)
+		if v.State == "check" && v.StepTimer.Due.Before(now) {
+			h.t.Fatalf("case %s: its timer of %s has not fired by %s", v.ID, v.StepTimer.Due, now)
 		}
 		for _, ch := range v.Children {
 			if kid := c.Row(ch.District, ch.ID); kid.Ended() == ch.Open() {

@@ -15,6 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -34,13 +35,13 @@ states:
     owner: boss
     duty: Ký | Sign
     within: 2 working days
-    moves: {sign: {title: Ký | Sign, to: collect}}
+    transitions: {sign: {title: Ký | Sign, to: collect}}
   collect:
     owner: desk
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
       revoke: {title: Thu hồi | Revoke, by: boss, to: decide}
   done: {title: Đã cấp | Issued, outcome: done}
@@ -140,7 +141,7 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 	if d.count(desk, view.Query{Mine: "binh"}) != 1 || d.count(d.AsOfficer("near", "chi"), view.Query{Mine: "chi"}) != 0 {
 		t.Error("the result must be in the worklist of the desk, and of nobody else there")
 	}
-	for _, event := range append(casefile.BuiltinEvents(), "revoke") {
+	for _, event := range append(journal.BuiltinEvents(), "revoke") {
 		if err := d.send("near", "an", id, event); err == nil {
 			t.Errorf("the desk sends %s", event)
 		}

@@ -75,7 +75,7 @@ func TestRefusalsHaveTheirArguments(t *testing.T) {
 		want string
 	}{
 		{engine.Command{Event: "sign", Actor: "an"}, "not_yours map[by:holder officer:]"},
-		{engine.Command{Event: "pass", Actor: "an"}, "no_such_move map[state:sign]"},
+		{engine.Command{Event: "pass", Actor: "an"}, "no_such_transition map[state:sign]"},
 		{engine.Command{Event: "back", Actor: "chi"}, "needs map[problem:missing]"},
 		{engine.Command{Event: "sign", Actor: "chi", Input: map[string]any{"size": "1"}}, "needs map[problem:not_accepted]"},
 		{engine.Command{Event: engine.TakeBack, Actor: "an", At: late}, "final map[until:" + Monday.Add(10*time.Minute).UTC().Format(time.RFC3339) + "]"},

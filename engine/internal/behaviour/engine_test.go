@@ -13,11 +13,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -26,7 +26,7 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	v := c.CaseOf("ward", id)
-	if v.State != "check" || v.Holder.Unit != "desk" || v.EarliestDue == nil || Deref(v.Duty) != "Check" {
+	if v.State != "check" || v.Assignee.Unit != "desk" || v.EarliestDue == nil || Deref(v.Duty) != "Check" {
 		t.Fatalf("opened: %+v", v)
 	}
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
@@ -40,9 +40,9 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 	}
 	v = c.CaseOf("ward", id)
 	offersMore := slices.ContainsFunc(v.Next, func(o view.Option) bool {
-		return o.Event != engine.AnswerFinding && !casefile.IsCorrection(o.Event)
+		return o.Event != engine.AnswerFinding && !journal.IsCorrection(o.Event)
 	})
-	if Deref(v.Outcome) != "lapsed" || v.Holder != nil || offersMore {
+	if Deref(v.Outcome) != "lapsed" || v.Assignee != nil || offersMore {
 		t.Fatalf("after its wait: %+v", v)
 	}
 	if got := EntryKinds(c.Entries("ward", id)); got != "opened moved moved expired moved" {
@@ -82,7 +82,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
-	cmd.At, cmd.Base = Monday.Add(3*time.Hour), c.BaseAt(id, 1) // neither is part of its content
+	cmd.At, cmd.IfMatch = Monday.Add(3*time.Hour), c.ETagAt(id, 1) // neither is part of its content
 	second, err := c.Do(t.Context(), id, cmd)
 	if err != nil || !second.Replayed || second.Seq != first.Seq || entryOf(second).To != "sign" {
 		t.Fatalf("again: %+v, %v", second, err)
@@ -111,7 +111,7 @@ func TestARefusedIDMaySucceedLater(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	cmd := engine.Command{ID: "sign-it", Event: "sign", Actor: "chi", At: Monday.Add(time.Hour)}
-	if _, err := c.Do(t.Context(), id, cmd); RefusalCode(err) != "no_such_move" {
+	if _, err := c.Do(t.Context(), id, cmd); RefusalCode(err) != "no_such_transition" {
 		t.Fatalf("too early: %v", err)
 	}
 	c.MustDo(id, "pass", "an", Monday.Add(2*time.Hour))
@@ -125,7 +125,7 @@ func TestARefusalLeavesWhatFellDue(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	_, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "chi", At: Monday.AddDate(0, 0, 2)})
-	if RefusalCode(err) != "no_such_move" {
+	if RefusalCode(err) != "no_such_transition" {
 		t.Fatal(err)
 	}
 	journal := c.Entries("ward", id)
@@ -139,13 +139,13 @@ func TestTheBaseIsComparedAfterTimersFire(t *testing.T) {
 	id := c.Open("").Case
 	late := Monday.AddDate(0, 0, 2)
 	// The engine's own expiry does not make a caller stale.
-	if _, err := c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: "an", Base: c.BaseAt(id, 1), At: late}); err != nil {
+	if _, err := c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: "an", IfMatch: c.ETagAt(id, 1), At: late}); err != nil {
 		t.Fatal(err)
 	}
-	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", Base: c.BaseAt(id, 1), At: late})
+	_, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an", IfMatch: c.ETagAt(id, 1), At: late})
 	var r *errs.RefusedError
 	if !errors.Is(err, errs.ErrConflict) || !errors.As(err, &r) || len(r.Detail.Since) != 2 ||
-		r.Detail.Since[0].Kind != casefile.Expired || r.Detail.Since[1].Kind != casefile.Claimed {
+		r.Detail.Since[0].Kind != journal.Expired || r.Detail.Since[1].Kind != journal.Claimed {
 		t.Fatalf("overtaken: %v, %+v", err, r)
 	}
 }
@@ -181,10 +181,10 @@ func TestExtend(t *testing.T) {
 	extend := func(timer, amount string) (engine.Result, error) {
 		return c.Do(t.Context(), id, Extension(timer, amount))
 	}
-	if _, err := extend("legal", "4 working days"); RefusalCode(err) != "clock" {
+	if _, err := extend("legal", "4 working days"); RefusalCode(err) != "timer" {
 		t.Fatalf("too much: %v", err)
 	}
-	if _, err := extend("visit", "1 hour"); RefusalCode(err) != "clock" {
+	if _, err := extend("visit", "1 hour"); RefusalCode(err) != "timer" {
 		t.Fatalf("no such extension: %v", err)
 	}
 	if _, err := extend("legal", "2 working days"); err != nil {
@@ -203,7 +203,7 @@ func TestExtendToADate(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case // due on Monday 9 March; three working days may be added
 	for date, nearest := range map[string]string{"2026-03-09": "2026-03-10", "2026-01-01": "2026-03-10", "2026-03-13": "2026-03-12"} {
-		if _, err := c.Do(t.Context(), id, Extension("legal", date)); RefusalCode(err) != "clock" || !strings.Contains(err.Error(), "is "+nearest) {
+		if _, err := c.Do(t.Context(), id, Extension("legal", date)); RefusalCode(err) != "timer" || !strings.Contains(err.Error(), "is "+nearest) {
 			t.Errorf("to %s: %v", date, err)
 		}
 	}
@@ -211,7 +211,7 @@ func TestExtendToADate(t *testing.T) {
 		t.Errorf("a program writes the day first: %v", err)
 	}
 	typed := Extension("legal", "11/3/2026")
-	typed.Typed = true
+	typed.Localised = true
 	r, err := c.Do(t.Context(), id, typed)
 	Must(t, err)
 	want := time.Date(2026, 3, 11, 10, 0, 0, 0, time.UTC)
@@ -273,4 +273,4 @@ func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
 }
 
 // entryOf returns the entry that a result carries.
-func entryOf(result engine.Result) casefile.Entry { return core.Unwrap(result) }
+func entryOf(result engine.Result) journal.Entry { return core.Unwrap(result) }

@@ -70,7 +70,7 @@ func operations() []operation {
 		}},
 		{name: "refused", before: opened, ward: "expired", do: func(ctx context.Context, c *City, id string) error {
 			err := do("sign", "chi", Monday.AddDate(0, 0, 2), nil)(ctx, c, id)
-			if RefusalCode(err) == "no_such_move" {
+			if RefusalCode(err) == "no_such_transition" {
 				return nil
 			}
 			return err
@@ -106,9 +106,9 @@ func stateOf(c *City) (ward, police string) {
 // writes are the methods that change the store.
 var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutItems", "Summarise", "Lease", "SetSecret", "Advance"}
 
-// faultsOf returns the ways in which a call can go wrong: it fails or hangs, and a write
+// diagnosticsOf returns the ways in which a call can go wrong: it fails or hangs, and a write
 // does so before or after its effect.
-func faultsOf(call string) []storetest.Fault {
+func diagnosticsOf(call string) []storetest.Fault {
 	if slices.Contains(writes, call) {
 		return []storetest.Fault{{Persistent: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
 	}
@@ -129,7 +129,7 @@ func TestEveryStoreCallFailsInTurn(t *testing.T) {
 				t.Fatalf("calls: %v", calls)
 			}
 			for i, call := range calls {
-				for _, f := range faultsOf(call) {
+				for _, f := range diagnosticsOf(call) {
 					f.Call = i + 1
 					withFakeClock(t, func(t *testing.T) { op.run(t, f) })
 				}
@@ -195,8 +195,8 @@ func newLoadedStore(t *testing.T) *memory.Store {
 		t.Fatal(err)
 	}
 	for _, district := range []string{"ward", "police"} {
-		var records []store.RegisterRecord
-		for r, err := range template.Register(t.Context(), district, 0) {
+		var records []store.ConfigLogRecord
+		for r, err := range template.ConfigLog(t.Context(), district, 0) {
 			if err != nil {
 				t.Fatal(err)
 			}

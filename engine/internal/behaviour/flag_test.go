@@ -52,7 +52,7 @@ func TestAStallReachesSubscribersOnce(t *testing.T) {
 	}
 
 	detail := c.CaseOf("ward", id)
-	if slices.ContainsFunc(detail.ForApplicant(nil).Journal, func(e view.Entry) bool { return e.Kind == view.EntryFlagged }) {
+	if slices.ContainsFunc(detail.ForApplicant(nil).History, func(e view.Entry) bool { return e.Kind == view.EntryFlagged }) {
 		t.Error("the applicant sees the flag")
 	}
 	c.CheckAudit()
@@ -84,8 +84,8 @@ func TestAFlagHindersNoOfficer(t *testing.T) {
 				}
 				return ProcedureFile(name)
 			},
-			Indicators: func() (*finding.Framework, error) {
-				return report.ReadFramework("impatient.yaml", []byte(impatientIndicators))
+			Indicators: func() (*finding.IndicatorSet, error) {
+				return report.ReadIndicatorSet("impatient.yaml", []byte(impatientIndicators))
 			},
 		})
 		c.Load(Ward)
@@ -93,14 +93,14 @@ func TestAFlagHindersNoOfficer(t *testing.T) {
 		for _, at := range []time.Time{stepDue.Add(-time.Minute), stepDue.Add(time.Minute)} {
 			Must(t, ErrOf(c.Do(ctx, id, because("more", "an", at))))
 		}
-		seen := c.CaseOf("ward", id).Base
+		seen := c.CaseOf("ward", id).ETag
 
 		Must(t, c.Advance(ctx, stepDue.Add(7*time.Minute)))
 		Must(t, c.RunOnce(ctx))
 		if entries := c.Entries("ward", id); entries[len(entries)-1].Kind != view.EntryFlagged {
 			t.Fatalf("the journal is %s, want a flag at its end", EntryKinds(entries))
 		}
-		Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: event, Actor: "an", Base: seen})))
+		Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: event, Actor: "an", IfMatch: seen})))
 		c.CheckAudit()
 	}
 }

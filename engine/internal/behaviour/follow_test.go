@@ -75,7 +75,7 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	row.Wake = like.Wake
-	out, err := c.Store.Commit(t.Context(), []store.Change{{Register: e.Register, Row: row, Entries: []store.Record{rec}}})
+	out, err := c.Store.Commit(t.Context(), []store.Change{{ConfigLog: e.ConfigLog, Row: row, Entries: []store.Record{rec}}})
 	if err != nil || out[0].Kind != store.Won {
 		t.Fatalf("Commit of the forgery = %+v, %v; want Won", out, err)
 	}

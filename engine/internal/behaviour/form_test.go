@@ -34,7 +34,7 @@ data:
   lit: {type: boolean, title: Lit}
   online: {type: boolean, title: Filed online}
   listed: {type: boolean, title: A listed building, by: office}
-clocks:
+timers:
   legal:
     title: Limit
     basis: [Bylaw 7]
@@ -47,7 +47,7 @@ states:
     owner: desk
     duty: Check
     within: 1 working day
-    moves:
+    transitions:
       grant: {title: Grant, issues: result, to: done}
       more: {title: More time, needs: [reason], at_most: 1, extends: {legal: 2 working days}}
   done: {title: Done, outcome: done}

@@ -118,7 +118,7 @@ states:
     owner: one_stop
     duty: Check
     within: 1 working day
-    moves:
+    transitions:
       look: {title: Look}
       ask: {title: Ask, when: count.look > 0, needs: [reason, lacks], issues: supplement_request, to: wait}
       pass: {title: Pass, to: done}
@@ -127,7 +127,7 @@ states:
     duty: Wait
     waits_for: applicant
     within: 5 days
-    moves:
+    transitions:
       supplied: {title: Supplied, to: check}
       lapse: {title: Lapse, after: expiry, to: lapsed}
   done: {title: Done, outcome: done}

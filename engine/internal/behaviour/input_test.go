@@ -141,7 +141,7 @@ func TestAPersonCannotGiveAFieldAFile(t *testing.T) {
 	c, _, _ := cityWithAttachments(t)
 	for _, name := range []string{ScanID, engine.OnPaper} {
 		opening := PermitOpening("")
-		opening.Typed = true
+		opening.Localised = true
 		opening.Input = map[string]any{"form": engine.OnPaper, "name": name, "size": 3}
 		if got := badInputs(ErrOf(c.OpenCase(t.Context(), opening))); got != "name:invalid" {
 			t.Errorf("bad inputs of OpenCase with the name %q = %q, want name:invalid", name, got)

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // releasing is a permit whose signature issues a redacted copy, which the desk has filed before.
@@ -60,7 +61,7 @@ func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
 		c.T.Helper()
 		c.do(actor, engine.Correct, engine.Command{Input: map[string]any{name: ScanID, engine.KeyReason: "wrong file"}})
 		entries := c.Entries("ward", c.read().ID)
-		return entries[len(entries)-1].Kind == casefile.CorrectionRequested
+		return entries[len(entries)-1].Kind == journal.CorrectionRequested
 	}
 	filing := func(name string) engine.Command { return engine.Command{Input: map[string]any{name: ScanID}} }
 
@@ -133,7 +134,7 @@ func TestALimitInMonthsWarnsInAnyUnit(t *testing.T) {
 			Must(t, c.Advance(t.Context(), Monday.AddDate(0, 3, 0)))
 			var got []string
 			for _, e := range c.Entries("ward", id) {
-				if e.Kind == casefile.Warned {
+				if e.Kind == journal.Warned {
 					got = append(got, e.At.In(time.FixedZone("", 7*60*60)).Format("01-02 15:04"))
 				}
 			}

@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -89,15 +89,15 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	first := c.Open("")
-	by := func(channel casefile.Channel) *engine.Client {
+	by := func(channel journal.Channel) *engine.Client {
 		return c.As(view.Identity{District: "ward", Officer: "an", Channel: channel})
 	}
 	expect := func(who string, client *engine.Client, ref string, want error) {
 		t.Helper()
 		_, readErr := client.Case(ctx, ref)
-		_, moveErr := client.Do(ctx, ref, engine.Command{Event: engine.Note, Input: map[string]any{engine.KeyReason: "x"}})
-		if !errors.Is(readErr, want) || !errors.Is(moveErr, want) {
-			t.Errorf("%s, for %s: %v, %v; want %v", who, ref, readErr, moveErr, want)
+		_, transitionErr := client.Do(ctx, ref, engine.Command{Event: engine.Note, Input: map[string]any{engine.KeyReason: "x"}})
+		if !errors.Is(readErr, want) || !errors.Is(transitionErr, want) {
+			t.Errorf("%s, for %s: %v, %v; want %v", who, ref, readErr, transitionErr, want)
 		}
 	}
 	service := view.Identity{District: "ward", Officer: "binh", Service: &portal, Channel: auth.WithToken}

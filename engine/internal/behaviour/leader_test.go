@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -118,7 +119,7 @@ func TestALeaderReadsAndEachLookIsLogged(t *testing.T) {
 	for officer, want := range tests {
 		l.logged.Reset()
 		doc := l.seenBy(officer)
-		if reads := doc.Journal[seq-1].ReasonText != ""; reads != want.reads || doc.IsReadable != want.reads {
+		if reads := doc.History[seq-1].ReasonText != ""; reads != want.reads || doc.IsReadable != want.reads {
 			t.Errorf("%s reads the answer: %v", officer, reads)
 		}
 		if isLogged := strings.Contains(l.logged.String(), "who=ward/"+officer+" channel=sign-in case="+l.id); isLogged != want.reads ||
@@ -141,7 +142,7 @@ func TestAReminderStaysUntilTheHolderActs(t *testing.T) {
 	if diff := cmp.Diff([]any{before.EarliestDue, before.Timers, before.Findings}, []any{after.EarliestDue, after.Timers, after.Findings}); diff != "" {
 		t.Errorf("the reminder changed a timer or a finding:\n%s", diff)
 	}
-	if prompts := l.work("an")[0].Prompts; len(prompts) != 1 || prompts[0].Kind != casefile.Reminded || prompts[0].Officer != "an" {
+	if prompts := l.work("an")[0].Prompts; len(prompts) != 1 || prompts[0].Kind != journal.Reminded || prompts[0].Officer != "an" {
 		t.Errorf("An is shown %+v", prompts)
 	}
 	l.mustSend("an", engine.Command{Event: engine.Note}, "today")
@@ -183,7 +184,7 @@ func TestAnExplanationIsOwedUntilItIsGiven(t *testing.T) {
 	})
 	l.mustSend("tam", engine.Command{Event: engine.AcceptAnswer, Input: map[string]any{"answer": second}}, "")
 	owes(false)
-	if journal := l.seenBy("binh").Journal; journal[first-1].Review.Accepted || !journal[second-1].Review.Accepted {
+	if journal := l.seenBy("binh").History; journal[first-1].Review.Accepted || !journal[second-1].Review.Accepted {
 		t.Errorf("the reviews are %+v and %+v", journal[first-1].Review, journal[second-1].Review)
 	}
 	l.CheckAudit()

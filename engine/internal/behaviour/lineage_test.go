@@ -25,7 +25,7 @@ type tornStore struct {
 	left int
 }
 
-func (s *tornStore) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+func (s *tornStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
 	if s.left--; s.left < 0 {
 		return store.ErrUnavailable
 	}
@@ -160,7 +160,7 @@ func TestNewCasesGoToWhoContinues(t *testing.T) {
 			t.Fatal(err)
 		}
 		asked := c.Row("ward", a.Case).Children
-		if len(asked) != 1 || asked[0].District != "region" || c.Row("region", asked[0].ID).Holder.Unit != "centre" {
+		if len(asked) != 1 || asked[0].District != "region" || c.Row("region", asked[0].ID).Assignee.Unit != "centre" {
 			t.Fatalf("children = %+v, want one, held by the centre of the region", asked)
 		}
 	}

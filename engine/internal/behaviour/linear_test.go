@@ -74,7 +74,7 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	case wantOpen:
 		a, err = c.OpenCase(ctx, PermitOpening(w.command))
 	default:
-		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, Base: baseAt(ctx, c, w), At: Monday}
+		cmd := engine.Command{ID: w.command, Event: w.event, Actor: w.actor, IfMatch: baseAt(ctx, c, w), At: Monday}
 		if w.event == engine.Note {
 			cmd.Input = map[string]any{engine.KeyReason: w.command}
 		}
@@ -91,9 +91,9 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	case err != nil:
 		return modelResult{}, err
 	case a.Replayed:
-		return modelResult{gotReplay, a.Seq, entryOf(a).Holder.Officer}, nil
+		return modelResult{gotReplay, a.Seq, entryOf(a).Assignee.Officer}, nil
 	}
-	return modelResult{gotEntry, a.Seq, entryOf(a).Holder.Officer}, nil
+	return modelResult{gotEntry, a.Seq, entryOf(a).Assignee.Officer}, nil
 }
 
 // baseAt returns the base of the entry that a call expects. An entry that does not exist gets a base that no journal has.
@@ -103,9 +103,9 @@ func baseAt(ctx context.Context, c *City, w modelCall) string {
 	}
 	for rec, err := range c.Store.Journal(context.WithoutCancel(ctx), "ward", uuid.MustParse(w.c), w.expect-1) {
 		Must(c.T, err)
-		return record.NewBase(rec.Seq, rec.Hash).String()
+		return record.NewETag(rec.Seq, rec.Hash).String()
 	}
-	return record.NewBase(w.expect, [32]byte{1}).String()
+	return record.NewETag(w.expect, [32]byte{1}).String()
 }
 
 // read reads a case. An asks a client, which projects it. Binh loads it from the store,
@@ -116,7 +116,7 @@ func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 		if errors.Is(err, errs.ErrNotFound) {
 			return modelResult{kind: gotNothing}, nil
 		}
-		return modelResult{gotCase, v.Seq, Deref(Deref(v.Holder).Officer)}, err
+		return modelResult{gotCase, v.Seq, Deref(Deref(v.Assignee).Officer)}, err
 	}
 
 	stored, err := c.Store.Load(ctx, []store.Key{{District: "ward", Case: uuid.MustParse(w.c)}})
@@ -130,7 +130,7 @@ func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 	if err != nil {
 		return modelResult{}, err
 	}
-	return modelResult{gotCase, stored[0].Seq, folded.Case.Holder.Officer}, nil
+	return modelResult{gotCase, stored[0].Seq, folded.Case.Assignee.Officer}, nil
 }
 
 // isPastDeadline reports whether the deadline has passed. A dialer can notice that before the

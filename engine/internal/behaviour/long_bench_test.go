@@ -58,14 +58,14 @@ func TestTheQuestionsOfALongCaseFollowItsJournalAndTheTime(t *testing.T) {
 	}
 }
 
-// BenchmarkMoveOfLongCase compares a move of a case with 1,000 entries to one of a case with ten, on a warm node.
-func BenchmarkMoveOfLongCase(b *testing.B) {
+// BenchmarkTransitionOfLongCase compares a move of a case with 1,000 entries to one of a case with ten, on a warm node.
+func BenchmarkTransitionOfLongCase(b *testing.B) {
 	for _, isOverdue := range []bool{false, true} {
 		for _, describes := range []bool{false, true} {
 			b.Run(fmt.Sprintf("overdue=%t/describe=%t", isOverdue, describes), func(b *testing.B) {
 				var costs longCosts
 				for b.Loop() {
-					compareMoves(b, &costs, isOverdue, describes)
+					compareTransitions(b, &costs, isOverdue, describes)
 				}
 				costs.report(b)
 			})
@@ -73,9 +73,9 @@ func BenchmarkMoveOfLongCase(b *testing.B) {
 	}
 }
 
-// compareMoves measures a hundred pairs of moves in a new ward. A move lengthens its case, so many short cases take
+// compareTransitions measures a hundred pairs of moves in a new ward. A move lengthens its case, so many short cases take
 // turns.
-func compareMoves(b *testing.B, costs *longCosts, isOverdue, describes bool) {
+func compareTransitions(b *testing.B, costs *longCosts, isOverdue, describes bool) {
 	ward := newBouncingWard(b)
 	long := ward.openCases(1, longJournal)[0]
 	short := ward.openCases(50, shortJournal)
@@ -83,7 +83,7 @@ func compareMoves(b *testing.B, costs *longCosts, isOverdue, describes bool) {
 		ward.passDeadlines()
 	}
 
-	move := func(c *bouncingCase) {
+	transition := func(c *bouncingCase) {
 		result := ward.bounce(c)
 		if !describes {
 			return
@@ -95,8 +95,8 @@ func compareMoves(b *testing.B, costs *longCosts, isOverdue, describes bool) {
 		}
 	}
 	for _, c := range slices.Concat(short, short) {
-		costs.short.measure(func() { move(c) })
-		costs.long.measure(func() { move(long) })
+		costs.short.measure(func() { transition(c) })
+		costs.long.measure(func() { transition(long) })
 	}
 }
 
@@ -104,7 +104,7 @@ func compareMoves(b *testing.B, costs *longCosts, isOverdue, describes bool) {
 // have ten. Before each list that is measured, that case is moved.
 func BenchmarkWorkListWithLongCase(b *testing.B) {
 	for _, isOverdue := range []bool{false, true} {
-		for _, when := range []listTime{firstAfterMove, beforeSummary, afterSummary} {
+		for _, when := range []listTime{firstAfterTransition, beforeSummary, afterSummary} {
 			b.Run(fmt.Sprintf("overdue=%t/%s", isOverdue, when), func(b *testing.B) {
 				var costs longCosts
 				for b.Loop() {
@@ -120,9 +120,9 @@ func BenchmarkWorkListWithLongCase(b *testing.B) {
 type listTime string
 
 const (
-	firstAfterMove listTime = "first"
-	beforeSummary  listTime = "later-unsummarised"
-	afterSummary   listTime = "later-summarised"
+	firstAfterTransition listTime = "first"
+	beforeSummary        listTime = "later-unsummarised"
+	afterSummary         listTime = "later-summarised"
 )
 
 // compareWorkLists measures nine pairs of work lists in two new wards.
@@ -140,7 +140,7 @@ func compareWorkLists(b *testing.B, costs *longCosts, isOverdue bool, when listT
 		return func() {
 			ward.bounce(moved)
 			ward.bounce(moved) // back to the desk
-			if when != firstAfterMove {
+			if when != firstAfterTransition {
 				ward.readWork(listed)
 			}
 			if when == afterSummary {

@@ -98,9 +98,9 @@ func TestAClerkAsksAboutTheirWardOnly(t *testing.T) {
 
 // The police are down, and so is every call across districts.
 func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
-	for _, fault := range []storetest.Fault{{District: "police"}, {District: "police", Hang: true}} {
+	for _, diag := range []storetest.Fault{{District: "police"}, {District: "police", Hang: true}} {
 		for _, isNewNode := range []bool{false, true} {
-			t.Run(fmt.Sprintf("hangs=%t/new node=%t", fault.Hang, isNewNode), func(t *testing.T) {
+			t.Run(fmt.Sprintf("hangs=%t/new node=%t", diag.Hang, isNewNode), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					c, s := spreadCity(t)
 					ctx := t.Context()
@@ -108,9 +108,9 @@ func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
 					_, err := c.Do(ctx, answered, engine.Command{Event: "consult", Actor: "an"})
 					Must(t, errors.Join(err, c.RunOnce(ctx)))
 					early := clerkWorks(t, c.Engine, "west")
-					due := c.Row("west", early).Visit.Due
+					due := c.Row("west", early).StepTimer.Due
 					time.Sleep(time.Until(due) - time.Minute)
-					if s.Inject(fault); isNewNode {
+					if s.Inject(diag); isNewNode {
 						c = OpenCity(t, engine.Config{Store: s})
 						_, err := c.Now(ctx) // judges the clock, under a mutex at which a bubble cannot wait
 						Must(t, err)
@@ -242,7 +242,7 @@ func TestTimersFireBesideLockedWards(t *testing.T) {
 		}
 		time.Sleep(4 * time.Second)
 		id, asking := c.OpenNow(), c.OpenNow()
-		due := c.Row("ward", id).Visit.Due
+		due := c.Row("ward", id).StepTimer.Due
 		time.Sleep(time.Until(due) - 8*time.Second)
 		isLocked := func(district string) bool { return district == "police" || strings.HasPrefix(district, "locked-") }
 		locked := OpenCity(t, engine.Config{Store: lockedStore{s, isLocked}})
@@ -281,17 +281,17 @@ func TestARequestHasNoAccountWhileItsDistrictIsDown(t *testing.T) {
 		_, err := c.Do(t.Context(), id, engine.Command{Event: "consult", Actor: "an"})
 		Must(t, errors.Join(err, c.RunOnce(t.Context())))
 		time.Sleep(time.Hour)
-		if c.CaseOf("ward", id).Children[0].Account == nil {
+		if c.CaseOf("ward", id).Children[0].Breakdown == nil {
 			t.Fatal("the request has no account while its district answers")
 		}
 
 		s.Inject(storetest.Fault{District: "police"})
 		doc, err := c.Case(t.Context(), id)
 		Must(t, err)
-		if account := doc.Children[0].Account; account != nil {
-			t.Errorf("the request has %+v", account)
+		if breakdown := doc.Children[0].Breakdown; breakdown != nil {
+			t.Errorf("the request has %+v", breakdown)
 		}
-		if notes := strings.Join(doc.Account.Notes, " "); !strings.Contains(notes, "some excess may be missing") {
+		if notes := strings.Join(doc.Breakdown.Notes, " "); !strings.Contains(notes, "some excess may be missing") {
 			t.Errorf("the account says %q", notes)
 		}
 		if missing := doc.AsOf.Missing; len(missing) != 1 || missing[0].District != "police" {

@@ -16,11 +16,11 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
 )
@@ -63,7 +63,7 @@ func TestADeadNodesDistrictsAreTakenOver(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := NewCity(t, s, nil)
 		id := c.OpenNow()
-		due := c.Row("ward", id).Visit.Due
+		due := c.Row("ward", id).StepTimer.Due
 		time.Sleep(time.Until(due))
 		if _, err := s.Lease(t.Context(), "ward", uuid.New(), 3*time.Second); err != nil { // a node that has died
 			t.Fatal(err)
@@ -155,7 +155,7 @@ func TestOneOfTwoNodesSweeps(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := NewCity(t, s, nil)
 		id := c.OpenNow()
-		due := c.Row("ward", id).Visit.Due
+		due := c.Row("ward", id).StepTimer.Due
 		time.Sleep(time.Until(due) - 10*time.Minute) // polling through the hours before would only cost time
 		var nodes [2]*countingStore
 		for i := range nodes {
@@ -180,7 +180,7 @@ func TestOneOfTwoNodesSweeps(t *testing.T) {
 // node that was paused would believe.
 type zombieStore struct{ store.Store }
 
-func (z zombieStore) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
+func (z zombieStore) Lease(ctx context.Context, district string, owner uuid.UUID, lifetime time.Duration) (int64, error) {
 	fence, err := z.Store.Lease(ctx, district, owner, time.Nanosecond)
 	if err != nil {
 		return fence, err
@@ -196,7 +196,7 @@ func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := NewCity(t, s, nil)
 		id := c.OpenNow()
-		time.Sleep(time.Until(c.Row("ward", id).Visit.Due) + time.Minute)
+		time.Sleep(time.Until(c.Row("ward", id).StepTimer.Due) + time.Minute)
 		stop := StartRun(t, node(t, zombieStore{s}))
 		time.Sleep(10 * time.Second)
 		stop()
@@ -245,7 +245,7 @@ func (s *refencingStore) Commit(ctx context.Context, changes []store.Change) ([]
 	defer s.mu.Unlock()
 	for i := range changes {
 		// A flag is no part of a sweep, and is guarded by its sequence number alone.
-		if entry, _ := record.DecodeEntry(changes[i].Entries[0]); entry.Kind != casefile.Flagged {
+		if entry, _ := record.DecodeEntry(changes[i].Entries[0]); entry.Kind != journal.Flagged {
 			s.written[changes[i].Row.Case] = changes[i].Fence
 		}
 		changes[i].Fence = 0
@@ -335,10 +335,10 @@ func TestANodeGoesByTheStoresClock(t *testing.T) {
 			t.Errorf("opened at %s, the store's clock says %s", v.At, want)
 		}
 		if !testenv.Full {
-			time.Sleep(time.Until(v.Visit.Due) - time.Minute) // spares the node a day of polling
+			time.Sleep(time.Until(v.StepTimer.Due) - time.Minute) // spares the node a day of polling
 		}
 		defer StartRun(t, node(t, r))()
-		time.Sleep(time.Until(v.Visit.Due) + time.Second)
+		time.Sleep(time.Until(v.StepTimer.Due) + time.Second)
 		if got := EntryKinds(c.Entries("ward", id)); got != "opened" {
 			t.Errorf("half a second early by the store's clock: %s", got)
 		}

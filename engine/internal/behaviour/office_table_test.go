@@ -286,8 +286,8 @@ func checkNobodyIsBlamed(t *testing.T, run tableRun, rows []publishedRow) {
 		for _, found := range doc.Findings {
 			t.Errorf("%s has the finding %s: %s", doc.Number, found.Indicator, found.Message)
 		}
-		if doc.Account.LateSeconds > 0 || len(doc.Account.Shares) > 0 {
-			t.Errorf("%s is late: %q", doc.Number, doc.Account.Notes)
+		if doc.Breakdown.LateSeconds > 0 || len(doc.Breakdown.Shares) > 0 {
+			t.Errorf("%s is late: %q", doc.Number, doc.Breakdown.Notes)
 		}
 	}
 }
@@ -306,16 +306,16 @@ func checkOnlySlowOfficeHasShare(t *testing.T, run tableRun, rows []publishedRow
 	slow := &rows[slices.IndexFunc(rows, func(row publishedRow) bool { return row.at != "" })]
 	slow.days += 5
 
-	account := run.drive(t, rows)[0].Account
-	if len(account.Shares) != 1 {
-		t.Fatalf("%d shares: %q", len(account.Shares), account.Notes)
+	breakdown := run.drive(t, rows)[0].Breakdown
+	if len(breakdown.Shares) != 1 {
+		t.Fatalf("%d shares: %q", len(breakdown.Shares), breakdown.Notes)
 	}
-	share := account.Shares[0]
+	share := breakdown.Shares[0]
 	isOffices := share.Party.Agency != nil
 	if run.isBound {
 		isOffices = Deref(share.Party.District) == districtOfOffice(slow.at)
 	}
 	if !isOffices || share.Seconds != 5*8*60*60 {
-		t.Errorf("%s has a share of %d seconds: %q", share.Party.Title, share.Seconds, account.Notes)
+		t.Errorf("%s has a share of %d seconds: %q", share.Party.Title, share.Seconds, breakdown.Notes)
 	}
 }

@@ -25,7 +25,7 @@ func returnedToBinh(c *City) (id string) {
 }
 
 // whyListed returns why a case is in an officer's work list, or "".
-func whyListed(c *City, officer, id string) view.Why {
+func whyListed(c *City, officer, id string) view.WorkReason {
 	for _, listed := range c.FindCases("ward", view.Query{Mine: officer}) {
 		if listed.ID == id {
 			return *listed.Why
@@ -39,7 +39,7 @@ func TestColleaguesSeeAReturnedCaseUntilItIsLocked(t *testing.T) {
 	returned := returnedToBinh(c)
 	unclaimed := c.OpenNow()
 	for _, when := range []string{"before the summaries are written", "afterwards"} {
-		for officer, want := range map[string]view.Why{"binh": view.WhyHeld, "an": view.WhyReturned, "chi": ""} {
+		for officer, want := range map[string]view.WorkReason{"binh": view.WhyHeld, "an": view.WhyReturned, "chi": ""} {
 			if got := whyListed(c, officer, returned); got != want {
 				t.Errorf("%s, the case is in the list of %s as %q, and not as %q", when, officer, got, want)
 			}
@@ -88,7 +88,7 @@ func TestOnlyWhoMayAssignIsOfferedTheNextOfficer(t *testing.T) {
 		Input: map[string]any{"officer": "dung"},
 	})
 	Must(t, err)
-	if h := entryOf(result).Holder; h.Officer != "dung" || !h.IsLocked() {
+	if h := entryOf(result).Assignee; h.Officer != "dung" || !h.IsLocked() {
 		t.Errorf("held by %+v", h)
 	}
 	c.CheckAudit()
@@ -112,7 +112,7 @@ func TestAnExcludedOfficerGetsAConfidentialCaseNeitherByReturnNorByName(t *testi
 	}
 	result, err := c.Do(t.Context(), id, engine.Command{Event: "pass", Actor: "an"})
 	Must(t, err)
-	if officer := entryOf(result).Holder.Officer; officer != "" {
+	if officer := entryOf(result).Assignee.Officer; officer != "" {
 		t.Errorf("the case went to %s", officer)
 	}
 	c.CheckAudit()
@@ -127,7 +127,7 @@ func TestAReopenedCaseRemembersItsOfficers(t *testing.T) {
 	Must(t, err)
 	c.Act(id, engine.Confirm, c.CaseOf("ward", id).Pending.Confirmers[0].ID)
 	c.Act(id, "back", "chi")
-	if h := c.CaseOf("ward", id).Holder; Deref(h.Officer) != "binh" || !h.Returned {
+	if h := c.CaseOf("ward", id).Assignee; Deref(h.Officer) != "binh" || !h.Returned {
 		t.Errorf("held by %+v", h)
 	}
 	c.CheckAudit()

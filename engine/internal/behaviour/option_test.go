@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -51,7 +51,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 		}
 	}
 	list, err := ask("ward", "", "certified-copy")
-	if err != nil || len(list) != 1 || list[0].Event != casefile.EventOpen || list[0].Refusal != nil || len(list[0].Form) == 0 {
+	if err != nil || len(list) != 1 || list[0].Event != journal.EventOpen || list[0].Refusal != nil || len(list[0].Form) == 0 {
 		t.Errorf("to open: %+v, %v", list, err)
 	}
 	if s, err := admin.Progress(t.Context(), c.Engine); err != nil || s.Positions["ward"] != 0 {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -45,8 +45,8 @@ func TestAReminderIsNotWordedAsAWarning(t *testing.T) {
 	Must(t, c.Advance(t.Context(), march(12, 9)))
 
 	var reminder view.Entry
-	for _, e := range c.CaseOf("ward", id).Journal {
-		if e.Kind == casefile.Warned {
+	for _, e := range c.CaseOf("ward", id).History {
+		if e.Kind == journal.Warned {
 			reminder = e
 		}
 	}
@@ -86,11 +86,11 @@ func TestAnEarlierReceiptCanLeaveAShareTooSmallToName(t *testing.T) {
 
 	check := func(when string, wantLate time.Duration, wantShares map[string]time.Duration, wantFinding bool) {
 		t.Helper()
-		account := c.CaseOf("ward", id).Account
-		if late := time.Duration(account.LateSeconds) * time.Second; late != wantLate {
+		breakdown := c.CaseOf("ward", id).Breakdown
+		if late := time.Duration(breakdown.LateSeconds) * time.Second; late != wantLate {
 			t.Errorf("%s, the case is late by %v, want %v", when, late, wantLate)
 		}
-		if shares, total := wardShares(account); !maps.Equal(shares, wantShares) || total != wantLate {
+		if shares, total := wardShares(breakdown); !maps.Equal(shares, wantShares) || total != wantLate {
 			t.Errorf("%s, the ward's shares are %v of %v, want %v of %v", when, shares, total, wantShares, wantLate)
 		}
 		if listed := c.CaseIDs(view.Query{AnyOverdue: true}); !slices.Contains(listed, id) {

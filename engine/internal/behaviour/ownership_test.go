@@ -17,11 +17,11 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -43,23 +43,23 @@ states:
     opens:
       written: {procedure: opinion, at: police, with: {question: form, about: name}}
       view: {at: police, within: 2 working days, with: {form: form, name: name}}
-    moves:
+    transitions:
       send: {title: Send, to: inspect}
   inspect:
     at: police
     owner: desk
     duty: Inspect
     within: 2 working days
-    moves:
+    transitions:
       inspected: {title: Inspected, needs: [minutes], to: wait}
   wait:
     owner: desk
     duty: Await the opinions
     waits_for: child
     within: 2 working days
-    moves:
+    transitions:
       answered: {title: Answered, after: all children, to: sign}
-  sign: {owner: boss, duty: Sign, within: 1 working day, moves: {sign: {title: Sign, issues: result, to: done}}}
+  sign: {owner: boss, duty: Sign, within: 1 working day, transitions: {sign: {title: Sign, issues: result, to: done}}}
   done: {title: Done, outcome: done}
 `
 
@@ -141,7 +141,7 @@ func (c *inspection) belongings(except string) map[string]any {
 	add := func(name, district, id string) {
 		private := c.private(district, id)
 		row := c.Row(district, id)
-		all[name] = []any{private, countStored(c.T, c.files, private), fmt.Sprint(row.Data, row.Documents, row.Holder)}
+		all[name] = []any{private, countStored(c.T, c.files, private), fmt.Sprint(row.Data, row.Documents, row.Assignee)}
 	}
 	add("parent", "ward", c.id)
 	for name, id := range c.requests {
@@ -199,7 +199,7 @@ func TestNoCommandInARequestChangesItsParent(t *testing.T) {
 			want := c.belongings(name)
 
 			// In the second round, the request admits the commands that answer or undo those of the first.
-			for _, event := range slices.Repeat(casefile.BuiltinEvents(), 2) {
+			for _, event := range slices.Repeat(journal.BuiltinEvents(), 2) {
 				for _, officer := range []string{"son", "dung", "nam", "em", "gam"} {
 					for _, input := range c.inputsOf(event) {
 						if c.send("police", officer, c.requests[name], event, input) != nil {
@@ -405,8 +405,8 @@ func TestTheAskingCaseKeepsTheReasonForAnOpinion(t *testing.T) {
 	doc, err := c.AsOfficer("ward", "an").Case(t.Context(), c.id)
 	Must(t, err)
 	var reasons []string
-	for _, entry := range doc.Journal {
-		if entry.Kind == casefile.ChildEnded {
+	for _, entry := range doc.History {
+		if entry.Kind == journal.ChildEnded {
 			reasons = append(reasons, entry.ReasonText)
 		}
 	}

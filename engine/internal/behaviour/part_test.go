@@ -357,7 +357,7 @@ func TestAConfidentialChildIsNotShownInAnOpenCase(t *testing.T) {
 	if err != nil || slip.Case != c.receipt.Number+".1" || c.CaseOf("ward", c.id).Children[0].AwaitsApplicant {
 		t.Errorf("Slip of the confidential child = %+v, %v; want its own number, and no sign in the parent that it awaits the applicant", slip, err)
 	}
-	if shown := c.CaseOf("ward", c.id).Children[0].Account; shown != nil {
+	if shown := c.CaseOf("ward", c.id).Children[0].Breakdown; shown != nil {
 		t.Errorf("the ordinary case shows the steps of its confidential child: %+v", shown)
 	}
 }

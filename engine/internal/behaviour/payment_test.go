@@ -72,7 +72,7 @@ func (a archive) program(task string) *engine.Client {
 // pay sends a transfer of the bank for the case as it is now.
 func (a archive) pay(transfer string, amount int) error {
 	cmd := engine.Command{ID: transfer, Event: "paid", Input: map[string]any{"fee_paid": amount}}
-	cmd.Base = a.CaseOf("ward", a.search).Base
+	cmd.IfMatch = a.CaseOf("ward", a.search).ETag
 	return ErrOf(a.program("payment").Do(a.T.Context(), a.search, cmd))
 }
 
@@ -84,7 +84,7 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 		t.Fatalf("the bank sees %+v", listed.Cases)
 	}
 
-	paid := engine.Command{Event: "paid", Base: a.CaseOf("ward", a.search).Base, Input: map[string]any{"fee_paid": 15}}
+	paid := engine.Command{Event: "paid", IfMatch: a.CaseOf("ward", a.search).ETag, Input: map[string]any{"fee_paid": 15}}
 	if _, err := a.program("post").Do(ctx, a.search, paid); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the program of another task: %v", err)
 	}
@@ -98,7 +98,7 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 		id     string
 		amount int
 		want   string // the code of the refusal
-	}{{"t1", 14, "guard"}, {"t2", 15, ""}, {"t2", 15, ""}, {"t3", 15, "no_such_move"}} {
+	}{{"t1", 14, "guard"}, {"t2", 15, ""}, {"t2", 15, ""}, {"t3", 15, "no_such_transition"}} {
 		err := a.pay(transfer.id, transfer.amount)
 		if (err == nil) != (transfer.want == "") || (err != nil && RefusalCode(err) != transfer.want) {
 			t.Errorf("pay(%s, %d) = %v, want the refusal code %q (no error if that is empty)", transfer.id, transfer.amount, err, transfer.want)
@@ -106,7 +106,7 @@ func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
 	}
 
 	after := a.CaseOf("ward", a.search)
-	if last := after.Journal[len(after.Journal)-1]; after.State != "copy" || last.Actor != "program" || after.Task != "" {
+	if last := after.History[len(after.History)-1]; after.State != "copy" || last.Actor != "program" || after.Task != "" {
 		t.Errorf("in %s, with the task %q, after %+v", after.State, after.Task, last)
 	}
 	a.CheckAudit()
@@ -123,7 +123,7 @@ func TestTheBankReadsTheFeeButNoNoteOrDocument(t *testing.T) {
 	if seen.IsReadable || seen.Values["fee_due"] != "15" {
 		t.Errorf("readable: %t, with the values %v", seen.IsReadable, seen.Values)
 	}
-	for _, entry := range seen.Journal {
+	for _, entry := range seen.History {
 		if entry.ReasonText != "" {
 			t.Errorf("the bank reads %q", entry.ReasonText)
 		}
@@ -134,7 +134,7 @@ func TestTheBankReadsTheFeeButNoNoteOrDocument(t *testing.T) {
 
 	// It may still hand in a document of its own.
 	values := map[string]any{"fee_paid": 15, "fee_receipt": engine.OnPaper}
-	Must(t, ErrOf(bank.Do(ctx, a.search, engine.Command{Event: "paid", Base: seen.Base, Input: values})))
+	Must(t, ErrOf(bank.Do(ctx, a.search, engine.Command{Event: "paid", IfMatch: seen.ETag, Input: values})))
 	a.CheckAudit()
 }
 
@@ -143,7 +143,7 @@ func TestTheBankCannotConfirmWhatTheCashierHasTaken(t *testing.T) {
 	inCash := engine.Command{Event: "paid", Actor: "cole", Input: map[string]any{"fee_paid": 15}}
 	Must(t, ErrOf(a.Do(t.Context(), a.search, inCash)))
 
-	if err := a.pay("t1", 15); RefusalCode(err) != "no_such_move" {
+	if err := a.pay("t1", 15); RefusalCode(err) != "no_such_transition" {
 		t.Errorf("a second payment: %v", err)
 	}
 	a.CheckAudit()
@@ -167,7 +167,7 @@ func TestTheTimeOfAPaymentIsTheApplicants(t *testing.T) {
 	}
 
 	var waited int64
-	for _, span := range after.Account.Spans {
+	for _, span := range after.Breakdown.Spans {
 		if span.Reason == "waiting" && span.Party == nil && Deref(span.Step) == "payment" {
 			waited += span.Seconds
 		}
@@ -175,7 +175,7 @@ func TestTheTimeOfAPaymentIsTheApplicants(t *testing.T) {
 	if want := int64(7 * 8 * 3600); waited != want || len(after.Findings) > 0 { // seven office days of eight hours
 		t.Errorf("waited %d seconds, want %d; findings %+v", waited, want, after.Findings)
 	}
-	a.CheckAccount(&after)
+	a.CheckBreakdown(&after)
 	a.CheckAudit()
 }
 

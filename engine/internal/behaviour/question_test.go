@@ -165,7 +165,7 @@ func TestTheDeskAnswersForAnObjectorThatCannotBeAskedAgain(t *testing.T) {
 	if !objects() {
 		t.Fatal("the objection was lifted without an answer")
 	}
-	if steps := q.CaseOf("ward", q.parent).Account.Steps; len(steps) != 1 {
+	if steps := q.CaseOf("ward", q.parent).Breakdown.Steps; len(steps) != 1 {
 		t.Errorf("the account has %+v, want only the asker's own step", steps)
 	}
 

@@ -17,10 +17,10 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 	c := VirtualCity(t)
 	for round := range 30 {
 		id := c.Open("").Case
-		base := c.BaseAt(id, 1)
+		base := c.ETagAt(id, 1)
 		who := []string{"an", "binh"}
 		answers, failures := Together(2, func(i int) (engine.Result, error) {
-			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], Base: base, At: Monday.Add(time.Hour)})
+			return c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: who[i], IfMatch: base, At: Monday.Add(time.Hour)})
 		})
 		if (failures[0] == nil) == (failures[1] == nil) {
 			t.Fatalf("round %d: %v, %v", round, failures[0], failures[1])
@@ -119,8 +119,8 @@ func TestDistrictsDoNotShareHours(t *testing.T) {
 			if err != nil {
 				return a, err
 			}
-			if v := c.Row(district, a.Case); !v.Visit.Due.Equal(want[district]) {
-				return a, fmt.Errorf("%s: due %s, want %s", district, v.Visit.Due, want[district])
+			if v := c.Row(district, a.Case); !v.StepTimer.Due.Equal(want[district]) {
+				return a, fmt.Errorf("%s: due %s, want %s", district, v.StepTimer.Due, want[district])
 			}
 		}
 		return engine.Result{}, nil

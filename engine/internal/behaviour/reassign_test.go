@@ -45,8 +45,8 @@ func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
 		if stays := doc.Refused[0]; doc.Moved[0].ID != l.id || stays.ID != signing.Case || stays.Refusal.Code != casefile.CodeNeeds {
 			t.Errorf("%s stays: %+v", stays.Number, stays.Refusal)
 		}
-		if holder := *l.seenBy("son").Holder.Officer; (holder == "an") != isDryRun {
-			t.Errorf("dry run %v: %s holds the case", isDryRun, holder)
+		if assignee := *l.seenBy("son").Assignee.Officer; (assignee == "an") != isDryRun {
+			t.Errorf("dry run %v: %s holds the case", isDryRun, assignee)
 		}
 	}
 	seq := l.seenBy("son").Seq
@@ -68,12 +68,12 @@ func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
 	if !after.AnyOverdue || !after.EarliestDue.Equal(*before.EarliestDue) {
 		t.Errorf("overdue %v, due %v", after.AnyOverdue, after.EarliestDue)
 	}
-	if charges := asJSON(t, after.Account.Steps); !strings.Contains(charges, `"an"`) || strings.Contains(charges, `"binh"`) {
+	if charges := asJSON(t, after.Breakdown.Steps); !strings.Contains(charges, `"an"`) || strings.Contains(charges, `"binh"`) {
 		t.Errorf("want a charge for An, and none for Binh: %s", charges)
 	}
 
 	held := map[string]time.Duration{}
-	for _, span := range after.Account.Spans {
+	for _, span := range after.Breakdown.Spans {
 		held[Deref(Deref(span.Party).Officer)] += time.Duration(span.Seconds) * time.Second
 	}
 	if held["an"].Microseconds() != before.WorkingMicroseconds || held["binh"] != time.Hour {

@@ -122,7 +122,7 @@ func TestACaseThatCannotTakeTheVersionOfItsReceipt(t *testing.T) {
 	expect(c, "not_migrated", stated, because(engine.Decline, "binh", march(9, 10)))
 	declined, err := c.Do(t.Context(), stated, because(engine.Decline, "chi", march(9, 10)))
 	Must(t, err)
-	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || !strings.Contains(answer.Doubt, "void it") {
+	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || !strings.Contains(answer.Caveat, "void it") {
 		t.Errorf("declined: %+v, %v", answer, err)
 	}
 	mustVoid(c, stated, march(9, 11))
@@ -241,24 +241,24 @@ func TestOnlyAHeadDeclinesAReceiptWhoseVersionStays(t *testing.T) {
 	expect(c, "not_migrated", abolished, because(engine.Decline, "binh", march(9, 10)))
 	declined, err := c.Do(t.Context(), abolished, because(engine.Decline, "chi", march(9, 10)))
 	Must(t, err)
-	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Doubt == "" {
+	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Caveat == "" {
 		t.Errorf("declined: %+v, %v", answer, err)
 	}
 	c.CheckAudit()
 }
 
-// wantDoubt checks that a case, its options and its row in a list have the same doubt, which contains a text.
+// wantCaveat checks that a case, its options and its row in a list have the same doubt, which contains a text.
 // For "" there must be none.
-func wantDoubt(c *City, id, want string) {
+func wantCaveat(c *City, id, want string) {
 	c.T.Helper()
-	got := c.CaseOf("ward", id).Doubt
+	got := c.CaseOf("ward", id).Caveat
 	options, err := c.Options(c.T.Context(), id, engine.Command{})
 	Must(c.T, err)
 	list, err := c.Cases(c.T.Context(), view.Query{})
 	Must(c.T, err)
-	isListed := slices.ContainsFunc(list.Cases, func(row view.ListedCase) bool { return row.ID == id && row.Doubt == got })
-	if !strings.Contains(got, want) || want == "" && got != "" || options.Doubt != got || !isListed {
-		c.T.Errorf("the doubt is %q, with its options %q, listed: %v; want %q", got, options.Doubt, isListed, want)
+	isListed := slices.ContainsFunc(list.Cases, func(row view.ListedCase) bool { return row.ID == id && row.Caveat == got })
+	if !strings.Contains(got, want) || want == "" && got != "" || options.Caveat != got || !isListed {
+		c.T.Errorf("the doubt is %q, with its options %q, listed: %v; want %q", got, options.Caveat, isListed, want)
 	}
 }
 
@@ -287,27 +287,27 @@ func TestACaseSaysThatItsVersionIsInDoubt(t *testing.T) {
 	}
 	wantPreview(c, "", friday(), "Follows version 1", "until then the time limits count")
 	confirmed, declined, ended := mustOpen(c, friday()), mustOpen(c, friday()), mustOpen(c, friday())
-	wantDoubt(c, neighbour, "")
-	wantDoubt(c, confirmed, "version 1 of the procedure only because of an earlier receipt, which")
+	wantCaveat(c, neighbour, "")
+	wantCaveat(c, confirmed, "version 1 of the procedure only because of an earlier receipt, which")
 
 	wantPreview(c, confirmed, by(engine.Confirm), "only if this time is confirmed")
 	c.MustDo(confirmed, engine.Confirm, "chi", march(9, 9))
-	wantDoubt(c, confirmed, "")
+	wantCaveat(c, confirmed, "")
 
 	wantPreview(c, declined, by(engine.Decline), "Migrates to version 2", "→ 11/03/2026")
 	expect(c, "", declined, because(engine.Decline, "chi", march(9, 9)))
-	wantDoubt(c, declined, "")
+	wantCaveat(c, declined, "")
 
 	c.MustDo(ended, "withdraw", "binh", march(9, 9))
 	wantPreview(c, ended, by(engine.Decline), "Stays on version 1")
 	expect(c, "", ended, because(engine.Decline, "chi", march(9, 9)))
-	wantDoubt(c, ended, "ended under version 1")
+	wantCaveat(c, ended, "ended under version 1")
 
 	// The replacement of a voided case may state a receipt too.
 	mustVoid(c, declined, march(9, 10))
 	again := receivedOn("2026-03-06T09:00", march(9, 11))
 	again.Follows = declined
-	wantDoubt(c, mustOpen(c, again), "has yet to confirm")
+	wantCaveat(c, mustOpen(c, again), "has yet to confirm")
 	c.CheckAudit()
 }
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
@@ -23,14 +23,14 @@ data:
   name: {type: string, personal: true, title: Name}
   number: {type: personal_number, personal: true, title: Number}
 documents: {plan: Plan, photo: Photo}
-clocks: {legal: {title: Limit, basis: [Law], within: 4 working days}}
+timers: {legal: {title: Limit, basis: [Law], within: 4 working days}}
 open: {title: Submit, by: [one_stop], needs: [name, "number?", "plan?"], issues: receipt, to: check}
 states:
   check:
     owner: one_stop
     duty: Check
     within: 4 working days
-    moves:
+    transitions:
       add: {title: Add, needs: ["plan?", "photo?"]}
       sign: {title: Sign, issues: result, to: done}
       refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
@@ -75,16 +75,16 @@ func (f filer) booth() engine.Opening {
 }
 
 // open opens a case, and checks the districts of its trail.
-func (k booths) open(ward string, o engine.Opening, trail string) engine.Result {
+func (k booths) open(ward string, o engine.Opening, chain string) engine.Result {
 	k.T.Helper()
 	opened, err := k.InDistrict(ward).OpenCase(k.T.Context(), o)
 	Must(k.T, err)
 	var districts []string
-	for _, earlier := range entryOf(opened).Opening.Predecessor.Trail {
+	for _, earlier := range entryOf(opened).Opening.Predecessor.EarlierCases {
 		districts = append(districts, earlier.District)
 	}
-	if got := strings.Join(districts, " "); got != trail {
-		k.T.Errorf("the trail of %s is %q, want %q", opened.Number, got, trail)
+	if got := strings.Join(districts, " "); got != chain {
+		k.T.Errorf("the trail of %s is %q, want %q", opened.Number, got, chain)
 	}
 	return opened
 }
@@ -115,7 +115,7 @@ func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
 	}
 
 	correct := func(of engine.Result, event string) {
-		if entryOf(k.do(of, event, anyReason)).Kind == casefile.CorrectionRequested {
+		if entryOf(k.do(of, event, anyReason)).Kind == journal.CorrectionRequested {
 			confirm := engine.Command{Event: engine.Confirm, Actor: "son"}
 			Must(t, ErrOf(k.InDistrict(of.District).Do(t.Context(), of.Case, confirm)))
 		}

@@ -14,9 +14,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -178,7 +178,7 @@ func TestAReformSurvivesKill9(t *testing.T) {
 func (p province) survives(t *testing.T, kind string) {
 	db := p.populate(t, kind)
 	killed := 0
-	for life := 20 * time.Millisecond; ; life = life * 3 / 2 {
+	for lifetime := 20 * time.Millisecond; ; lifetime = lifetime * 3 / 2 {
 		cmd := exec.CommandContext(t.Context(), os.Args[0])
 		cmd.Env = append(os.Environ(),
 			crashStore+"="+kind,
@@ -198,7 +198,7 @@ func (p province) survives(t *testing.T, kind string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		kill := time.AfterFunc(time.Duration(rand.Int64N(int64(life))), func() { _ = cmd.Process.Kill() })
+		kill := time.AfterFunc(time.Duration(rand.Int64N(int64(lifetime))), func() { _ = cmd.Process.Kill() })
 		err = cmd.Wait()
 		if kill.Stop() && err != nil {
 			t.Fatal(err)
@@ -224,12 +224,12 @@ func (p province) survives(t *testing.T, kind string) {
 		for _, listed := range c.FindCases(fmt.Sprintf("phuong-%03d", j), view.Query{Open: true}) {
 			v, moved := c.Row(listed.District, listed.ID), 0
 			for _, entry := range c.Entries(v.District, v.ID) {
-				if entry.Kind == casefile.Recomputed || entry.Kind == casefile.Reorganised {
+				if entry.Kind == journal.Recomputed || entry.Kind == journal.Reorganised {
 					moved++
 				}
 			}
-			if want := map[string]string{"check": "desk", "sign": "office"}[v.State]; v.Holder.Unit != want || moved != 1 || seen[v.ID] {
-				t.Fatalf("case %s of %s in %s: held by %s, moved %d times", v.ID, v.District, v.State, v.Holder.Unit, moved)
+			if want := map[string]string{"check": "desk", "sign": "office"}[v.State]; v.Assignee.Unit != want || moved != 1 || seen[v.ID] {
+				t.Fatalf("case %s of %s in %s: held by %s, moved %d times", v.ID, v.District, v.State, v.Assignee.Unit, moved)
 			}
 			seen[v.ID] = true
 		}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -59,10 +59,10 @@ func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
 			}
 		}
 		for _, e := range f.Entries("ward", f.id) {
-			if e.Kind == casefile.Reopened && e.Child.ID != "" {
+			if e.Kind == journal.Reopened && e.Child.ID != "" {
 				seen["return"]++
 			}
-			if slices.ContainsFunc(e.Notices, func(n casefile.ChildNotice) bool { return n.Reopens }) {
+			if slices.ContainsFunc(e.Notices, func(n journal.ChildNotice) bool { return n.Reopens }) {
 				seen["children reopened"]++
 			}
 		}

@@ -31,7 +31,7 @@ documents: {form: Đơn | Form, plan: Bản vẽ | Plan}
 data:
   name: {type: string, personal: true, title: Tên | Name}
   size: {type: integer, title: Cỡ | Size}
-clocks:
+timers:
   legal:
     title: Thời hạn | Limit
     basis: [Luật]
@@ -46,7 +46,7 @@ states:
     owner: boss
     duty: Kiểm tra | Check
     within: 2 working days
-    moves:
+    transitions:
       request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 2, issues: supplement_request, to: lacking}
       consult: {title: Hỏi | Consult, at_most: 1, to: ask}
       halt: {title: Tạm dừng | Halt, needs: [reason], at_most: 1, suspends: 2 working days}
@@ -56,7 +56,7 @@ states:
     duty: Chờ bổ sung | Await the papers
     waits_for: applicant
     within: 2 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["plan?"], to: check}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
   ask:
@@ -66,14 +66,14 @@ states:
     within: 3 working days
     opens:
       opinion: {procedure: opinion, at: police, with: {question: form, about: name}}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: check}
   collect:
     owner: desk
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 5 days
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
       never: {title: Không nhận | Never collected, after: expiry, to: lapsed}
   done: {title: Xong | Done, outcome: done}
@@ -271,8 +271,8 @@ func TestAReopenedCaseMeetsTheRegisterOfToday(t *testing.T) {
 	c.Load(licenceWard("bureau", "", []string{`{date: "2026-03-05", title: Bão | Storm}`}))
 	expect(c, "", id, because(engine.Reopen, "binh", march(3, 9)))
 	c.MustDo(id, engine.Confirm, "chi", march(3, 9))
-	if got := c.Row("ward", id); got.Holder.Unit != "bureau" || !got.DeclaredTimer("legal").Due.Equal(due.AddDate(0, 0, 3)) {
-		t.Errorf("held by %s, due %v", got.Holder.Unit, got.DeclaredTimer("legal").Due)
+	if got := c.Row("ward", id); got.Assignee.Unit != "bureau" || !got.DeclaredTimer("legal").Due.Equal(due.AddDate(0, 0, 3)) {
+		t.Errorf("held by %s, due %v", got.Assignee.Unit, got.DeclaredTimer("legal").Due)
 	}
 	c.CheckAudit()
 }
@@ -302,12 +302,12 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed || EntryKinds(c.Entries("ward", id)) != "opened correction_requested" {
 		t.Fatalf("sent again: %v, %s", err, EntryKinds(c.Entries("ward", id)))
 	}
-	step := c.Row("ward", id).Visit.Due
+	step := c.Row("ward", id).StepTimer.Due
 	c.MustDo(id, engine.Confirm, "chi", march(11, 10))
 
 	got := c.Row("ward", id)
-	if legal := got.DeclaredTimer("legal"); legal.Due.Day() != 10 || !legal.FirstDue.Equal(legal.Due) || !legal.Expired || !got.Visit.Due.Equal(step) {
-		t.Errorf("recounted: %+v, step %v", legal, got.Visit.Due)
+	if legal := got.DeclaredTimer("legal"); legal.Due.Day() != 10 || !legal.FirstDue.Equal(legal.Due) || !legal.Expired || !got.StepTimer.Due.Equal(step) {
+		t.Errorf("recounted: %+v, step %v", legal, got.StepTimer.Due)
 	}
 	wantBlame(c, id, "overdue held desk")
 	slip, err := c.Slip(t.Context(), engine.SlipQuery{Kind: view.SlipReceipt, Case: id})
@@ -330,15 +330,15 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 		c.MustDo(id, engine.Confirm, "chi", reopenedAt)
 		c.MustDo(id, "sign", "chi", march(5, 10))
 
-		excess := map[string]int64{}
-		for _, step := range c.CaseOf("ward", id).Account.Steps {
+		overrun := map[string]int64{}
+		for _, step := range c.CaseOf("ward", id).Breakdown.Steps {
 			for _, charge := range step.Charges {
-				excess[Deref(charge.Party.Unit)] += charge.Seconds
+				overrun[Deref(charge.Party.Unit)] += charge.Seconds
 			}
 		}
 		for _, charged := range []string{"desk", "office"} {
-			if (excess[charged] > 60) != (charged == unit) {
-				t.Errorf("%s is %d seconds over, and %s was late", charged, excess[charged], unit)
+			if (overrun[charged] > 60) != (charged == unit) {
+				t.Errorf("%s is %d seconds over, and %s was late", charged, overrun[charged], unit)
 			}
 		}
 	}
@@ -402,7 +402,7 @@ func TestARequestKeepsTheWholeSuspensionOfAReopenedCase(t *testing.T) {
 	if !Deref(got.EarliestDue).Equal(march(11, 17)) || got.AnyOverdue || len(got.Findings) > 0 {
 		t.Errorf("the request is due %v with the findings %v, want %v and none", got.EarliestDue, got.Findings, march(11, 17))
 	}
-	c.CheckAccount(&got)
+	c.CheckBreakdown(&got)
 	c.CheckProofs(&got)
 	c.CheckAudit()
 }

@@ -29,7 +29,7 @@ legal: {basis: [Luật]}
 roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss, police: Công an | Police}
 data:
   ground: {type: string, title: Lý do | Ground}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: 8 working days, stops: [collect]}
 open: {title: Nộp | Submit, by: [desk], issues: receipt, to: ask}
 everywhere:
@@ -43,7 +43,7 @@ states:
     opens:
       fire: {procedure: advice, at: police, returns: {ground: ground}}
       roads: {procedure: advice, at: police}
-    moves:
+    transitions:
       answered:
         title: Đã có ý kiến | Answered
         after: all children
@@ -52,7 +52,7 @@ states:
     owner: boss
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, to: post}
       decline: {title: Từ chối | Decline, needs: [reason], issues: refusal, to: collect}
   post:
@@ -62,14 +62,14 @@ states:
     within: 30 days
     opens:
       notice: {procedure: advice, at: police}
-    moves:
+    transitions:
       posted: {title: Đã niêm yết | Posted, after: all children, to: collect}
   collect:
     owner: desk
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}
   refused: {title: Từ chối | Refused, outcome: refused}
@@ -91,7 +91,7 @@ states:
     owner: expert
     duty: Trả lời | Answer
     within: 3 working days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, to: agreed}
       object: {title: Phản đối | Object, needs: [ground], to: objected}
       recall: {title: Thu hồi | Recall, by: parent, to: recalled}
@@ -212,8 +212,8 @@ func TestARefusedParentReturnsOnlyIfItsHeadConfirms(t *testing.T) {
 	f.do("not_yours", confirm("em", march(5, 9)))
 	f.do("", confirm("chi", march(5, 9)))
 	f.want("sign", "reopened moved")
-	if got := f.parent(); got.DeclaredTimer("legal").Due.Day() != 12 || !got.Visit.Started.Equal(march(5, 9)) || len(got.Data) > 0 {
-		t.Errorf("due %v, in its step since %v, with %+v", got.DeclaredTimer("legal").Due, got.Visit.Started, got.Data)
+	if got := f.parent(); got.DeclaredTimer("legal").Due.Day() != 12 || !got.StepTimer.Started.Equal(march(5, 9)) || len(got.Data) > 0 {
+		t.Errorf("due %v, in its step since %v, with %+v", got.DeclaredTimer("legal").Due, got.StepTimer.Started, got.Data)
 	}
 	wantBlame(f.City, f.id)
 	f.CheckAudit()
@@ -253,8 +253,10 @@ func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
 	f.do("", engine.Command{Event: "sign", Actor: "chi", At: march(5, 16)})
 	f.inChild(3, "agree", march(6, 9))
 	f.want("collect", "child_ended moved")
-	isLateSigning := func(row view.AccountRow) bool { return row.Step != nil && *row.Step == "sign" && row.ExcessSeconds > 0 }
-	if steps := f.CaseOf("ward", f.id).Account.Steps; !slices.ContainsFunc(steps, isLateSigning) {
+	isLateSigning := func(row view.BreakdownRow) bool {
+		return row.Step != nil && *row.Step == "sign" && row.OverrunSeconds > 0
+	}
+	if steps := f.CaseOf("ward", f.id).Breakdown.Steps; !slices.ContainsFunc(steps, isLateSigning) {
 		t.Errorf("the late signature is forgotten: %+v", steps)
 	}
 	f.CheckAudit()
@@ -266,20 +268,20 @@ func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
 	f.inChild(1, "agree", march(2, 10))
 	f.inChild(0, engine.Reopen, march(2, 10))
 	f.inChild(0, "object", march(2, 10))
-	const doubt = "an answer that has since been withdrawn"
-	wantDoubt(f.City, f.id, doubt)
+	const caveat = "an answer that has since been withdrawn"
+	wantCaveat(f.City, f.id, caveat)
 	signed, err := f.Describe(t.Context(), f.MustDo(f.id, "sign", "chi", march(2, 11)))
-	if Must(t, err); !strings.Contains(signed.Doubt, doubt) {
-		t.Errorf("the signer is told %q", signed.Doubt)
+	if Must(t, err); !strings.Contains(signed.Caveat, caveat) {
+		t.Errorf("the signer is told %q", signed.Caveat)
 	}
 	Must(t, f.RunOnce(t.Context()))
 	f.do("not_yours", confirm("an", march(2, 11))) // who heads the desk, where the case is now
 	f.inChild(2, "agree", march(2, 11))
 	f.do("", engine.Command{Event: "give", Actor: "binh", At: march(2, 11)})
-	wantDoubt(f.City, f.id, doubt)
+	wantCaveat(f.City, f.id, caveat)
 	wantPreview(f.City, f.id, engine.Opening{Command: confirm("chi", time.Time{})}, "moves on at once to «Refused»;")
 	f.do("", because(engine.Decline, "chi", march(2, 11)))
-	wantDoubt(f.City, f.id, "")
+	wantCaveat(f.City, f.id, "")
 	f.CheckAudit()
 }
 
@@ -332,7 +334,7 @@ func TestAReturnWaitsForAnotherRequest(t *testing.T) {
 
 func TestReopeningAParentReopensTheChildrenThatItClosed(t *testing.T) {
 	f := newCaseTree(t)
-	due := f.child(1).Visit.Due
+	due := f.child(1).StepTimer.Due
 	f.inChild(0, "agree", march(2, 10))
 	f.do("", engine.Command{Event: "withdraw", Actor: "binh", At: march(2, 11)})
 	if err := f.tryInChild(1, engine.Reopen, march(2, 12)); RefusalCode(err) != "final" {
@@ -341,8 +343,8 @@ func TestReopeningAParentReopensTheChildrenThatItClosed(t *testing.T) {
 	f.do("", because(engine.Reopen, "binh", march(6, 9)))
 	f.do("", confirm("chi", march(6, 9)))
 	f.want("ask", "reopened")
-	if fire, roads := f.child(0), f.child(1); !fire.Ended() || roads.Ended() || !roads.Visit.Due.Equal(due) {
-		t.Fatalf("the children are in %s and %s, due %v", fire.State, roads.State, roads.Visit.Due)
+	if fire, roads := f.child(0), f.child(1); !fire.Ended() || roads.Ended() || !roads.StepTimer.Due.Equal(due) {
+		t.Fatalf("the children are in %s and %s, due %v", fire.State, roads.State, roads.StepTimer.Due)
 	}
 	if found := f.CaseOf("police", f.child(1).ID).Findings; len(found) > 0 {
 		t.Errorf("the police answer for the ward's mistake: %+v", found)

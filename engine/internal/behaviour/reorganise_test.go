@@ -32,7 +32,7 @@ version: 1
 title: Đơn thư | A letter
 legal: {basis: [Luật]}
 roles: {office: Phòng | Office}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: 10 working days, warn_at: [1 working day before]}
 open: {title: Nhận | Receive, by: office, to: work}
 states:
@@ -40,13 +40,13 @@ states:
     owner: office
     duty: Trả lời | Answer
     within: 5 working days
-    moves:
+    transitions:
       pass: {title: Chuyển | Pass on, to: check}
   check:
     owner: office
     duty: Soát lại | Look again
     within: 2 working days
-    moves:
+    transitions:
       back: {title: Trả lại | Send back, sends_back: true, to: work}
       settle: {title: Xong | Settle, to: done}
   done: {title: Xong | Done, outcome: done}
@@ -212,9 +212,9 @@ func (l *country) act() {
 	}
 }
 
-// checkHolders checks that a unit of its ward holds every open case, and that someone there may
+// checkAssignees checks that a unit of its ward holds every open case, and that someone there may
 // act or the case is shown as vacant.
-func (l *country) checkHolders() {
+func (l *country) checkAssignees() {
 	if err := l.busy.Advance(l.Context(), l.now); err != nil {
 		l.Fatal(err)
 	}
@@ -229,20 +229,20 @@ func (l *country) checkHolders() {
 			if listed++; c.Outcome != nil {
 				continue
 			}
-			i := slices.IndexFunc(w.units, func(u place) bool { return u.id == c.Holder.Unit })
+			i := slices.IndexFunc(w.units, func(u place) bool { return u.id == c.Assignee.Unit })
 			if i < 0 {
-				l.Fatalf("case %s of %s is with %q, which is no unit of %s", c.ID, c.District, c.Holder.Unit, w.name)
+				l.Fatalf("case %s of %s is with %q, which is no unit of %s", c.ID, c.District, c.Assignee.Unit, w.name)
 			}
 			able := w.units[i].officers
-			if c.Holder.Vacant != (len(able) == 0) || c.Holder.Officer != nil && !slices.Contains(able, *c.Holder.Officer) {
-				l.Fatalf("case %s is with %+v, vacant %v; there are %v", c.ID, c.Holder, c.Holder.Vacant, able)
+			if c.Assignee.Vacant != (len(able) == 0) || c.Assignee.Officer != nil && !slices.Contains(able, *c.Assignee.Officer) {
+				l.Fatalf("case %s is with %+v, vacant %v; there are %v", c.ID, c.Assignee, c.Assignee.Vacant, able)
 			}
-			if c.Holder.Vacant {
+			if c.Assignee.Vacant {
 				continue
 			}
 			who := able[0]
-			if c.Holder.Officer != nil {
-				who = *c.Holder.Officer
+			if c.Assignee.Officer != nil {
+				who = *c.Assignee.Officer
 			}
 			may, err := l.busy.As(view.Identity{District: w.name, Officer: who}).Options(l.Context(), c.ID, engine.Command{})
 			if err != nil || !slices.ContainsFunc(may.Options, func(o view.Option) bool { return o.Possible && (o.Event == "pass" || o.Event == "settle") }) {
@@ -280,10 +280,10 @@ func (l *country) checkChargedTime(a engine.Result) {
 	}
 
 	var sum time.Duration
-	for _, span := range shown.Account.Spans {
+	for _, span := range shown.Breakdown.Spans {
 		sum += time.Duration(span.Seconds) * time.Second
 	}
-	end := cmp.Or(Deref(shown.Settled), l.now)
+	end := cmp.Or(Deref(shown.Resolved), l.now)
 	if whole := cal.Between(shown.Opened.Truncate(time.Second), end.Truncate(time.Second)); sum != whole {
 		l.Fatalf("case %s: %v charged, %v in all", a.Case, sum, whole)
 	}
@@ -327,7 +327,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 			} else {
 				l.act()
 			}
-			l.checkHolders()
+			l.checkAssignees()
 		}
 		if err := l.idle.Advance(r.Context(), l.now); err != nil {
 			r.Fatal(err)

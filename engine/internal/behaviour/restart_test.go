@@ -14,10 +14,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/backup"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/procedures"
 )
@@ -117,7 +117,7 @@ func TestAWarmNodeAndARestartedOneWriteTheSameJournals(t *testing.T) {
 	playCases(t, restart)
 	cold := restart()
 
-	written := map[casefile.Kind]bool{}
+	written := map[journal.Kind]bool{}
 	for _, district := range []string{"ward", "police"} {
 		cases := warm.Rows(district)
 		if got := len(cold.Rows(district)); got != len(cases) {
@@ -134,9 +134,9 @@ func TestAWarmNodeAndARestartedOneWriteTheSameJournals(t *testing.T) {
 		}
 	}
 
-	for _, kind := range []casefile.Kind{
-		casefile.TakenBack, casefile.Reopened, casefile.ChildEnded, casefile.ChildReopened, casefile.Notified,
-		casefile.Expired, casefile.Corrected, casefile.Recomputed,
+	for _, kind := range []journal.Kind{
+		journal.TakenBack, journal.Reopened, journal.ChildEnded, journal.ChildReopened, journal.Notified,
+		journal.Expired, journal.Corrected, journal.Recomputed,
 	} {
 		if !written[kind] {
 			t.Errorf("the commands wrote no entry of the kind %v", kind)

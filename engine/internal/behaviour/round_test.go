@@ -74,13 +74,13 @@ func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
 	}
 
 	f.inChild(0, "object", march(9, 11))
-	if got := f.parent(); got.State != "sign" || !got.Children[0].IsInDoubt() {
+	if got := f.parent(); got.State != "sign" || !got.Children[0].IsRollbackPending() {
 		t.Fatalf("before the head has decided, the case is in %s with %+v", got.State, got.Children[0])
 	}
 	doubted, err := f.InLanguage(i18n.EN).InDistrict("ward").Case(t.Context(), f.id)
 	Must(t, err)
-	if !strings.Contains(doubted.Doubt, "The new answer is an objection") {
-		t.Errorf("the warning is %q", doubted.Doubt)
+	if !strings.Contains(doubted.Caveat, "The new answer is an objection") {
+		t.Errorf("the warning is %q", doubted.Caveat)
 	}
 	f.do("", confirm("chi", march(9, 14)))
 	if got := f.parent().State; got != "refused" {

@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -34,7 +35,7 @@ func ruleOnTuesday(more ...string) engine.Command {
 
 // excused returns the working time of a case that is excused.
 func excused(c view.CaseDetail) (sum time.Duration) {
-	for _, span := range c.Account.Spans {
+	for _, span := range c.Breakdown.Spans {
 		if span.Party != nil && span.Party.Kind == "excused" {
 			sum += time.Duration(span.Seconds) * time.Second
 		}
@@ -61,8 +62,8 @@ func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
 	}, "it named the illness")
 
 	c := l.seenBy("son")
-	if c.Outcome != nil || !c.Journal[ruled.Seq-1].Erased || excused(c) != 8*time.Hour {
-		t.Errorf("the outcome is %v, and %s are excused by %+v", c.Outcome, excused(c), c.Journal[ruled.Seq-1])
+	if c.Outcome != nil || !c.History[ruled.Seq-1].Erased || excused(c) != 8*time.Hour {
+		t.Errorf("the outcome is %v, and %s are excused by %+v", c.Outcome, excused(c), c.History[ruled.Seq-1])
 	}
 }
 
@@ -178,7 +179,7 @@ func TestAMoveMayBeCalledRule(t *testing.T) {
 		text, err := ProcedureFile(name)
 		return bytes.Replace(text, []byte("      pass:"), []byte("      rule: {title: Phân xử | Rule}\n      pass:"), 1), err
 	})
-	if made := c.MustDo(id, engine.Rule, "an", time.Time{}); entryOf(made).Kind != casefile.Stayed {
+	if made := c.MustDo(id, engine.Rule, "an", time.Time{}); entryOf(made).Kind != journal.Stayed {
 		t.Errorf("the entry is of the kind %s", entryOf(made).Kind)
 	}
 	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, errs.ErrRefused) {

@@ -25,7 +25,7 @@ func TestRunFiresTimersAtTheirInstant(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		c := NewCity(t, memory.New(memory.Config{}), nil)
 		id := c.OpenNow()
-		due := c.Row("ward", id).Visit.Due
+		due := c.Row("ward", id).StepTimer.Due
 		stop := StartRun(t, c.Engine)
 		time.Sleep(time.Until(due))
 		synctest.Wait()
@@ -108,7 +108,7 @@ func TestALastingFailureDoesNotFloodTheLog(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		c := NewCity(t, memory.New(memory.Config{}), nil)
 		id := c.OpenNow()
-		time.Sleep(time.Until(c.Row("ward", id).Visit.Due) + time.Minute)
+		time.Sleep(time.Until(c.Row("ward", id).StepTimer.Due) + time.Minute)
 		var logged bytes.Buffer
 		e, err := engine.Open(t.Context(), engine.Config{
 			Store: &corruptCaseStore{Store: c.Store, id: id}, Log: slog.New(slog.NewTextHandler(&logged, nil)),
@@ -166,8 +166,8 @@ func TestADistrictsFaultStopsNoOther(t *testing.T) {
 	if v := c.Row("police", child); v.State != "silent" {
 		t.Errorf("the other district: %s", v.State)
 	}
-	if v := c.Row("ward", parent); v.State != "sign" || !v.Visit.Expired {
-		t.Errorf("the emptied one: %s, overdue %v", v.State, v.Visit.Expired)
+	if v := c.Row("ward", parent); v.State != "sign" || !v.StepTimer.Expired {
+		t.Errorf("the emptied one: %s, overdue %v", v.State, v.StepTimer.Expired)
 	}
 	c.CheckAudit()
 }

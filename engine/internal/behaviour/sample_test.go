@@ -38,9 +38,9 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 		}
 		return numbers, doc.Sample
 	}
-	got, sealed := draw(c.InDistrict("ward"), nil)
-	if !slices.Equal(got, want[:5]) || sealed.Among != 30 {
-		t.Fatalf("drawn %v from %d, want %v", got, sealed.Among, want[:5])
+	got, checkpointed := draw(c.InDistrict("ward"), nil)
+	if !slices.Equal(got, want[:5]) || checkpointed.Among != 30 {
+		t.Fatalf("drawn %v from %d, want %v", got, checkpointed.Among, want[:5])
 	}
 
 	for i := range 60 { // the ward has learnt the seed, and adds cases and moves the others
@@ -57,13 +57,13 @@ func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
 		"an audit copy": c.MustBackUp(backup.Options{ForAudit: true}).InDistrict(""),
 	}
 	for name, from := range sources {
-		if got, how := draw(from, sealed.UpTo); !slices.Equal(got, want[:5]) || how.Among != 30 {
+		if got, how := draw(from, checkpointed.UpTo); !slices.Equal(got, want[:5]) || how.Among != 30 {
 			t.Errorf("%s draws %v from %d", name, got, how.Among)
 		}
 	}
 	for name, q := range map[string]view.Query{
 		"without a seed":       {Report: view.ReportFilter{Sample: &view.Sampling{Size: 5}}},
-		"of what can be moved": {AnyOverdue: true, Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: sealed.UpTo}}},
+		"of what can be moved": {AnyOverdue: true, Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: checkpointed.UpTo}}},
 		"beyond the log":       {Report: view.ReportFilter{Sample: &view.Sampling{Size: 5, Seed: "x", UpTo: map[string]int64{"ward": 1000}}}},
 	} {
 		if _, err := c.InDistrict("ward").Cases(ctx, q); !errors.Is(err, errs.ErrInvalid) {

@@ -85,7 +85,7 @@ func (s modelCase) apply(w modelCall) (modelResult, modelCase) {
 	case w.event == engine.Claim:
 		officer = w.actor
 	case w.event == engine.Release && officer == "":
-		return modelResult{kind: string(casefile.CodeNoSuchMove)}, s
+		return modelResult{kind: string(casefile.CodeNoSuchTransition)}, s
 	case w.event == engine.Release && w.actor != officer && w.actor != "an": // the head
 		return modelResult{kind: string(casefile.CodeNotYours)}, s
 	case w.event == engine.Release:
@@ -160,7 +160,7 @@ func (l *lossyStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 // One engine opens and claims a case, and then the other reads it. The calls do not overlap, so the read must show
 // the claim, and a fault that hides the claim is observed in every run.
 func TestNoOrderExplainsAFaultyStore(t *testing.T) {
-	for name, fault := range map[string]struct{ lags, drops bool }{
+	for name, diag := range map[string]struct{ lags, drops bool }{
 		"no fault":                         {},
 		"reads that lag behind":            {lags: true},
 		"changes acknowledged and dropped": {drops: true},
@@ -174,14 +174,14 @@ func TestNoOrderExplainsAFaultyStore(t *testing.T) {
 				key := store.Key{District: "ward", Case: uuid.MustParse(id)}
 				opened, err := l.Load(ctx, []store.Key{key})
 				Must(t, err)
-				l.drops = fault.drops
+				l.drops = diag.drops
 				h.call(ctx, 0, modelCall{c: id, event: engine.Claim, command: "claim", actor: "an"})
-				if fault.lags {
+				if diag.lags {
 					l.old = map[store.Key]store.Loaded{key: opened[0]}
 				}
 				h.call(ctx, 1, modelCall{c: id, event: wantCase, actor: "binh"})
 			})
-			if !fault.lags && !fault.drops {
+			if !diag.lags && !diag.drops {
 				Must(t, err)
 			} else if err == nil || !strings.Contains(err.Error(), "explains the answers: Illegal") {
 				t.Fatalf("not caught: %v", err)

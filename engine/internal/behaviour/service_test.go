@@ -15,10 +15,10 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -175,7 +175,7 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 	filed, err := pat.Apply(ctx, application)
 	Must(t, err)
 	opening := p.Entries("ward", p.CaseOf("ward", filed.Number).ID)[0]
-	if opening.Actor != engine.ActorApplicant || opening.Service != "portal" || opening.Channel != casefile.ChannelService {
+	if opening.Actor != engine.ActorApplicant || opening.Service != "portal" || opening.Channel != journal.ChannelService {
 		t.Errorf("the entry: %+v", opening)
 	}
 
@@ -186,10 +186,10 @@ func TestApplicantsOfAServiceAreApart(t *testing.T) {
 		"the same id at another service": login(p.City, rival, "pat"),
 	} {
 		_, readErr := other.Case(ctx, filed.Number)
-		_, moveErr := other.Do(ctx, filed.Number, withdraw, nil)
+		_, transitionErr := other.Do(ctx, filed.Number, withdraw, nil)
 		list, err := other.Cases(ctx)
-		if !errors.Is(readErr, errs.ErrNotFound) || !errors.Is(moveErr, errs.ErrNotFound) || err != nil || len(list.Cases) > 0 {
-			t.Errorf("%s: %v, %v, %v, %d cases", name, readErr, moveErr, err, len(list.Cases))
+		if !errors.Is(readErr, errs.ErrNotFound) || !errors.Is(transitionErr, errs.ErrNotFound) || err != nil || len(list.Cases) > 0 {
+			t.Errorf("%s: %v, %v, %v, %d cases", name, readErr, transitionErr, err, len(list.Cases))
 		}
 		if own, err := other.Apply(ctx, withID(other)); err != nil || own.Number == filed.Number {
 			t.Errorf("%s uses the same command id: %s, %v", name, own.Number, err)
@@ -274,7 +274,7 @@ var withDecision = strings.NewReplacer(
       refuse: {title: Từ chối | Refuse, needs: [letter, reason], issues: refusal, to: notify}
       pass: {`,
 	"  sign:\n", `  notify:
-    {owner: desk, duty: Báo | Notify, within: 1 working day, moves: {told: {title: Đã báo | Told, needs: [reason], to: turned_down}}}
+    {owner: desk, duty: Báo | Notify, within: 1 working day, transitions: {told: {title: Đã báo | Told, needs: [reason], to: turned_down}}}
   granted: {title: Đã cấp | Granted, outcome: done}
   turned_down: {title: Bị từ chối | Refused, outcome: refused}
   sign:
@@ -352,7 +352,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 	if err := do(portal, "chi", "sign"); RefusalCode(err) != "separation_of_duties" || isOffered {
 		t.Errorf("both pairs of eyes: %v, offered: %t", err, isOffered)
 	}
-	if message := doc.Journal[1].Message; !strings.Contains(message, binhOfTheWard) || !strings.Contains(message, "via the service portal") {
+	if message := doc.History[1].Message; !strings.Contains(message, binhOfTheWard) || !strings.Contains(message, "via the service portal") {
 		t.Errorf("the journal says: %s", message)
 	}
 	p.Load(p.file + "leave: [{officer: dung, from: \"2026-03-16\", to: \"2026-03-20\", substitute: chi}]\n")

@@ -175,7 +175,7 @@ func TestAnUnrelatedRequestOfTheSameApplicantInheritsNothing(t *testing.T) {
 		t.Errorf("the case follows %q, is %d days old, and has the findings %+v", Deref(meals.Follows), meals.AgeDays, meals.Findings)
 	}
 	// Four working days from Monday 23 March end on Friday the 27th.
-	if promised := Deref(meals.FirstPromise).Due; !promised.Equal(march(27, 17)) {
+	if promised := Deref(meals.OriginalDue).Due; !promised.Equal(march(27, 17)) {
 		t.Errorf("the first promise is %v, want %v", promised, march(27, 17))
 	}
 	c.CheckAudit()

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -152,8 +152,8 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 			Must(t, err)
 			lengths := map[string]int64{}
 			for _, row := range c.Rows("ward") {
-				journal := c.Entries("ward", row.ID)
-				byProgram := slices.DeleteFunc(journal, func(e casefile.Entry) bool { return e.Actor != engine.ActorProgram })
+				journalEntries := c.Entries("ward", row.ID)
+				byProgram := slices.DeleteFunc(journalEntries, func(e journal.Entry) bool { return e.Actor != engine.ActorProgram })
 				if row.Seq >= 3 && (len(byProgram) != 1 || row.State != "sign") {
 					t.Errorf("case %s is in %s after %d moves of the program", row.ID, row.State, len(byProgram))
 				}

@@ -208,9 +208,9 @@ func TestAnEventIsTheSameAtEveryDelivery(t *testing.T) {
 	}
 	deliverUncached()
 	id := c.Open("").Case
-	for i, move := range []string{"pass", engine.TakeBack, "consult"} {
+	for i, transition := range []string{"pass", engine.TakeBack, "consult"} {
 		deliverUncached()
-		c.MustDo(id, move, "an", Monday.Add(time.Duration(i)*time.Minute))
+		c.MustDo(id, transition, "an", Monday.Add(time.Duration(i)*time.Minute))
 	}
 	deliverUncached()
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -22,9 +23,9 @@ import (
 var treatmentsOfATransfer = map[string]string{
 	"carried":          "Procedure Version RulesHash Applicant Data Documents ExtraDocuments",
 	"in the snapshots": "Key Origin Predecessor",
-	"made anew": "ID District TextsHash Tightened Classes Calendar Seq At Opened Arrived State Holder Visit " +
+	"made anew": "ID District TextsHash Tightened Classes Calendar Seq At Opened Arrived State Assignee StepTimer " +
 		"Timers Periods",
-	"left":       "Follows Former Visits StateCounts EventCounts Prompts fold",
+	"left":       "Follows Former Visits StateCounts EventCounts Prompts Fold",
 	"called off": "Wait Lacks Supplied Children",
 	"forbids it": "Outcome Voided TransferredTo Suspension Pending Parent Askers Limit Balance AtDesk AskedUnit " +
 		"Notified",
@@ -47,7 +48,7 @@ func TestATransferHasATreatmentForEveryField(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
 		Must(t, k.do("east", first, "ask", map[string]any{"reason": "More", engine.KeyItems: []string{"A photo"}}))
-		Must(t, k.do("east", first, "supplied", map[string]any{casefile.ExtraDocumentName(1): k.upload("photo")}))
+		Must(t, k.do("east", first, "supplied", map[string]any{journal.ExtraDocumentName(1): k.upload("photo")}))
 		sent := reflect.ValueOf(*k.Row("east", first))
 		arrived := reflect.ValueOf(*k.Row("west", k.transfer("east", first, "west")))
 
@@ -168,7 +169,7 @@ func TestAFeeAfterTheOpeningForbidsATransfer(t *testing.T) {
     task: bank
     waits_for: applicant
     within: 5 days
-    moves:
+    transitions:
       paid: {title: Paid, by: [program, one_stop], to: check}
       unpaid: {title: Unpaid, after: expiry, to: lapsed}
   done:`,
@@ -207,10 +208,10 @@ func TestTheReasonOfATransferIsForTheReceivingOffice(t *testing.T) {
 		clerk := k.AsOfficer("west", "mai")
 		doc, err := clerk.Case(t.Context(), second)
 		Must(t, err)
-		if got := doc.ForApplicant(nil).Journal[0].ReasonText; got != "" {
+		if got := doc.ForApplicant(nil).History[0].ReasonText; got != "" {
 			t.Errorf("the applicant reads %q", got)
 		}
-		if got := doc.Journal[0].ReasonText; got != "Not ours" {
+		if got := doc.History[0].ReasonText; got != "Not ours" {
 			t.Errorf("the receiver reads %q", got)
 		}
 		slip, err := clerk.Slip(t.Context(), engine.SlipQuery{Case: second, Kind: view.SlipReceipt})
@@ -224,7 +225,7 @@ func TestTheReasonOfATransferIsForTheReceivingOffice(t *testing.T) {
 
 func TestNothingIsErasedFromACaseOnItsWay(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
-		k.arrivals.intercept = func(*casefile.Entry) error { return store.ErrUnavailable }
+		k.arrivals.intercept = func(*journal.Entry) error { return store.ErrUnavailable }
 		first := k.open("east", k.upload("the only scan"))
 		second := k.transfer("east", first, "west")
 		erasure := Erasure("plan").Input
@@ -244,13 +245,13 @@ func TestNothingIsErasedFromACaseOnItsWay(t *testing.T) {
 }
 
 func TestTheAuditChecksAnOriginAgainstTheOtherDistrict(t *testing.T) {
-	for name, forge := range map[string]func(*casefile.Origin){
-		"another service": func(origin *casefile.Origin) { origin.Service = "portal" },
-		"late on arrival": func(origin *casefile.Origin) { origin.WasLate = true },
-		"left out":        func(origin *casefile.Origin) { *origin = casefile.Origin{} },
+	for name, forge := range map[string]func(*journal.Origin){
+		"another service": func(origin *journal.Origin) { origin.Service = "portal" },
+		"late on arrival": func(origin *journal.Origin) { origin.WasLate = true },
+		"left out":        func(origin *journal.Origin) { *origin = journal.Origin{} },
 	} {
 		withKiosks(t, func(t *testing.T, k kiosks) {
-			k.arrivals.intercept = func(opening *casefile.Entry) error {
+			k.arrivals.intercept = func(opening *journal.Entry) error {
 				forge(&opening.Opening.Origin)
 				return nil
 			}
@@ -273,7 +274,7 @@ func TestARefilingLinksFromTheIssueOfARefusal(t *testing.T) {
     duty: Hand over
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       give: {title: Give, to: refused}
       archive: {title: Archive, after: expiry, to: refused}
   done:`,

@@ -8,12 +8,12 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/applicant"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core/lookup"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 const scanOfPaper = "%PDF-1.7 a scan"
@@ -83,12 +83,12 @@ func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
 	input["plan"] = []any{input["plan"], scansFor(t, holder, ask)["plan"]}
 	Must(t, ErrOf(holder.Do(ctx, own.Number, ask.Actions[0].ID, input)))
 	after := c.CaseOf("ward", own.Case)
-	message := after.Journal[2].Message
+	message := after.History[2].Message
 	if after.State != "check" || readAttachment(c, "ward", own.Case, "plan.2") != scanOfPaper {
 		t.Errorf("state after sending = %s (%s), want check, with the scan as plan.2", after.State, message)
 	}
 	entry := c.Entries("ward", own.Case)[2]
-	if entry.Actor != engine.ActorApplicant || entry.Channel != casefile.ChannelReceipt || entry.Service != "" {
+	if entry.Actor != engine.ActorApplicant || entry.Channel != journal.ChannelReceipt || entry.Service != "" {
 		t.Errorf("the entry: %+v", entry)
 	}
 	c.CheckAudit()
@@ -123,9 +123,9 @@ func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
 // The procedure decides what an upload does. It never makes a move that is not the applicant's.
 func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 	const desks = `supplied: {title: Đã bổ sung | Supplied, by: desk, needs: ["form?", "plan?"], to: check}`
-	for moves, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {
+	for transitions, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {
 		byBoth := strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1)
-		permit := strings.NewReplacer(byBoth, moves).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
+		permit := strings.NewReplacer(byBoth, transitions).Replace(WithSupplement.Replace(ProcedureTexts["permit"]))
 		c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}, permit), t.Context()
 		a := openAndRequest(c)
 		holder := withReceipt(c, a.Case)

@@ -18,7 +18,7 @@ func TestTimelineChargesARequestToTheAskedOffice(t *testing.T) {
 	if desk := got.Lanes[0]; desk.Used != time.Minute || got.Segments[1].Kind != view.SegmentWaiting {
 		t.Errorf("the desk is charged with the wait: %+v", got)
 	}
-	if office := got.Lanes[1]; !office.IsAsked || office.Used != 8*time.Hour || office.Excess != 0 {
+	if office := got.Lanes[1]; !office.IsAsked || office.Used != 8*time.Hour || office.Overrun != 0 {
 		t.Errorf("the lane of the office is %+v", office)
 	}
 }

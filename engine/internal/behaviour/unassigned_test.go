@@ -19,14 +19,14 @@ version: 1
 title: Request for information
 legal: {basis: [Information Act]}
 roles: {clerk: Clerk}
-clocks: {legal: {title: Time to answer, basis: [Information Act], within: 20 working days}}
+timers: {legal: {title: Time to answer, basis: [Information Act], within: 20 working days}}
 open: {title: Receive, by: clerk, to: search}
 states:
   search:
     owner: clerk
     duty: Search the records
     within: 10 working days
-    moves:
+    transitions:
       disclose: {title: Disclose, issues: result, to: disclosed}
   disclosed: {title: Disclosed, outcome: done}
 `

@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -30,13 +30,13 @@ states:
     owner: desk
     duty: Làm | Work
     within: 1 working day
-    moves: {put: {title: Để đó | Put, to: wait}}
+    transitions: {put: {title: Để đó | Put, to: wait}}
   wait:
     owner: desk
     duty: Chờ nhận | Await collection
     waits_for: applicant
     within: Lúc nào cũng được | At any time
-    moves: {give: {title: Trả | Give, to: done}}
+    transitions: {give: {title: Trả | Give, to: done}}
   done: {title: Xong | Done, outcome: done}
 `
 
@@ -60,7 +60,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 		v := c.CaseOf("ward", a.Case)
 		var next []string
 		for _, n := range v.Next {
-			if !casefile.IsCorrection(n.Event) {
+			if !journal.IsCorrection(n.Event) {
 				next = append(next, n.Event)
 			}
 			if len(n.By) == 0 || len(n.ByTitles) != len(n.By) {
@@ -79,7 +79,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	}
 	look("work", false, "Until power is back", "take_back", "claim", "assign", "note", "resume")
 	may, err := c.As(view.Identity{District: "ward", Officer: "an"}).Options(t.Context(), a.Case, engine.Command{})
-	possible := OptionEvents(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || casefile.IsCorrection(o.Event) }))
+	possible := OptionEvents(slices.DeleteFunc(may.Options, func(o view.Option) bool { return !o.Possible || journal.IsCorrection(o.Event) }))
 	if slices.Sort(possible); err != nil || !slices.Equal(possible, []string{"assign", "claim", "note", "resume", "rule", "take_back"}) {
 		t.Errorf("possible: %v, %v", possible, err)
 	}

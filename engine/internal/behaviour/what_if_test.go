@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	. "github.com/motcua/motcua/engine/internal/testcity"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -18,10 +18,10 @@ func (c oneCalendar) CalendarAt(time.Time) *calendar.Calendar { return c.only }
 func (c oneCalendar) Calendar(string) *calendar.Calendar      { return c.only }
 
 // whatIfUnder counts all cases of the ward under the time limits of a procedure file, as the audit does.
-func whatIfUnder(c *City, file string) (all []casefile.WhatIfRun) {
+func whatIfUnder(c *City, file string) (all []decider.WhatIfRun) {
 	c.T.Helper()
-	machine, _, faults := source.Procedure("other.yaml", []byte(file), ProcedureFile)
-	Must(c.T, faults.Err())
+	machine, _, diags := source.Procedure("other.yaml", []byte(file), ProcedureFile)
+	Must(c.T, diags.Err())
 	cal, err := c.InDistrict("ward").Calendar(c.T.Context(), "")
 	Must(c.T, err)
 	now, err := c.Now(c.T.Context())
@@ -29,7 +29,7 @@ func whatIfUnder(c *City, file string) (all []casefile.WhatIfRun) {
 
 	for _, row := range c.Rows("ward") {
 		entries := c.Entries("ward", row.ID)
-		runs, err := casefile.WhatIf(casefile.Premises{Machine: machine}, oneCalendar{cal}, row, entries, now)
+		runs, err := decider.WhatIf(decider.Assumptions{Machine: machine}, oneCalendar{cal}, row, entries, now)
 		Must(c.T, err)
 		all = append(all, runs...)
 	}
@@ -37,7 +37,7 @@ func whatIfUnder(c *City, file string) (all []casefile.WhatIfRun) {
 }
 
 // countLateRuns counts, by timer and state, the runs that were late and those that would have been.
-func countLateRuns(runs []casefile.WhatIfRun) (were, wouldBe map[string]int) {
+func countLateRuns(runs []decider.WhatIfRun) (were, wouldBe map[string]int) {
 	were = map[string]int{}
 	wouldBe = map[string]int{}
 	for _, run := range runs {

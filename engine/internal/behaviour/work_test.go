@@ -11,10 +11,10 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -28,7 +28,7 @@ var withTask = strings.NewReplacer(
     duty: Tra cứu | Look the applicant up
     task: registry
     within: 2 hours
-    moves:
+    transitions:
       found: {title: Có | Found, by: program, needs: [size], to: sign}
       silent: {title: Không trả lời | No answer, after: expiry, to: sign}
   sign:
@@ -57,7 +57,7 @@ func TestAProgramDoesItsStep(t *testing.T) {
 				{Event: engine.Note, Actor: engine.ActorProgram, Input: map[string]any{engine.KeyReason: "x"}},
 				{Event: engine.TakeBack, Actor: engine.ActorProgram},
 			} {
-				cmd.Base = c.BaseAt(id, 2)
+				cmd.IfMatch = c.ETagAt(id, 2)
 				if _, err := c.Do(ctx, id, cmd); RefusalCode(err) != "not_yours" {
 					t.Errorf("%s by %s: %v", cmd.Event, cmd.Actor, err)
 				}
@@ -72,7 +72,7 @@ func TestAProgramDoesItsStep(t *testing.T) {
 			}))
 			Must(t, c.RunOnce(ctx))
 			v := c.CaseOf("ward", id)
-			last := v.Journal[len(v.Journal)-1]
+			last := v.History[len(v.History)-1]
 			if v.State != "sign" || v.Task != "" || v.Values["size"] != "7" ||
 				last.Actor != "program" || !slices.Equal(seen, []string{"Trần Thị B"}) {
 				t.Errorf("in %s after %+v; the program saw %q", v.State, last, seen)
@@ -111,7 +111,7 @@ func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
 	if v.State != "sign" || v.AnyOverdue || len(v.Findings) > 0 || len(c.Parked()) > 0 {
 		t.Errorf("in %s, overdue %t, with %+v; parked %+v", v.State, v.AnyOverdue, v.Findings, c.Parked())
 	}
-	for _, span := range v.Account.Spans {
+	for _, span := range v.Breakdown.Spans {
 		if Deref(Deref(span.Party).Officer) == "binh" && span.Seconds > 0 {
 			t.Errorf("the wait for the program is charged: %+v", span)
 		}
@@ -148,10 +148,10 @@ func TestAdvanceStopsAtEachTimer(t *testing.T) {
 	c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit), t.Context()
 	Must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil }))
 	id := c.Open("").Case
-	due := c.Row("ward", id).Visit.Due
+	due := c.Row("ward", id).StepTimer.Due
 	Must(t, c.Advance(ctx, Monday.AddDate(0, 1, 0)))
-	journal := c.Entries("ward", id)
-	if i := slices.IndexFunc(journal, func(e casefile.Entry) bool { return e.Event == "found" }); i < 0 || journal[i].At.Sub(due) > time.Millisecond {
+	journalEntries := c.Entries("ward", id)
+	if i := slices.IndexFunc(journalEntries, func(e journal.Entry) bool { return e.Event == "found" }); i < 0 || journalEntries[i].At.Sub(due) > time.Millisecond {
 		t.Errorf("the step was due at %s: %s", due, render.Text(c.CaseOf("ward", id), i18n.EN))
 	}
 	c.CheckAudit()

@@ -12,7 +12,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth/signin"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/store"
@@ -76,15 +76,15 @@ func (n *node) next(ctx context.Context, r *rand.Rand) *request {
 		o = opening(district)
 	} else if id == "" {
 		return nil
-	} else if !n.move(ctx, r, district, id, &o) {
+	} else if !n.transition(ctx, r, district, id, &o) {
 		return nil
 	}
 	o.ID = uuid.Must(uuid.NewV7()).String()
 	return &o
 }
 
-// move fills in an event that the case offers.
-func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *request) bool {
+// transition fills in an event that the case offers.
+func (n *node) transition(ctx context.Context, r *rand.Rand, district, id string, o *request) bool {
 	loaded, err := n.store.Load(ctx, []store.Key{record.CaseKey(district, id)})
 	if err != nil {
 		return false
@@ -98,14 +98,14 @@ func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *r
 	if err != nil {
 		return false
 	}
-	options := casefile.Options(machines()[c.Procedure], rosters[district].Organisation, c, time.Now())
+	options := decider.Options(machines()[c.Procedure], rosters[district].Organisation, c, time.Now())
 	if len(options) == 0 {
 		return false
 	}
 	next := options[r.IntN(len(options))]
 	o.District, o.Case = district, id
 	o.Command = engine.Command{Event: next.Event, Input: map[string]any{}}
-	o.Actor = map[string]string{"desk": "an", "office": "chi", "hq": "dung"}[c.Holder.Unit]
+	o.Actor = map[string]string{"desk": "an", "office": "chi", "hq": "dung"}[c.Assignee.Unit]
 	if r.IntN(10) == 0 {
 		o.Actor = officers[r.IntN(len(officers))]
 	}

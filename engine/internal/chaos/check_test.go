@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // slack is how much earlier an entry's instant may be than the arrival of its command:
@@ -97,7 +97,7 @@ type entryLocation struct {
 // caseLog is what the log shows of one case.
 type caseLog struct {
 	district string
-	parent   casefile.CaseRef
+	parent   journal.CaseRef
 	seq      int64
 	written  time.Time // the last entry, by the server's clock
 	visit    int
@@ -144,7 +144,7 @@ func (s *storm) read(ctx context.Context, st *postgres.Store) (*logCheck, error)
 }
 
 // checkEntry checks one entry, written at an instant of the server's clock.
-func (b *logCheck) checkEntry(district, id string, e *casefile.Entry, written time.Time) {
+func (b *logCheck) checkEntry(district, id string, e *journal.Entry, written time.Time) {
 	b.entries++
 	c := b.cases[id]
 	if c == nil {
@@ -174,13 +174,13 @@ func (b *logCheck) checkEntry(district, id string, e *casefile.Entry, written ti
 	for i := range e.ChildRequests {
 		b.orders[e.ChildRequests[i].ID]++
 	}
-	if e.Kind == casefile.ChildEnded {
+	if e.Kind == journal.ChildEnded {
 		if _, twice := c.ended[e.Child.ID]; twice {
 			b.ledger.fault("case %s is told twice that child %s has ended", id, e.Child.ID)
 		}
 		c.ended[e.Child.ID] = string(e.Child.Outcome)
 	}
-	if e.Kind == casefile.TakenBack { // it strikes the entries after the move; those that still hold are written again
+	if e.Kind == journal.TakenBack { // it strikes the entries after the move; those that still hold are written again
 		maps.DeleteFunc(c.fired, func(_ string, seq int64) bool { return seq > e.TakesBack })
 	}
 	if e.Kind.ChangesState() {
@@ -194,7 +194,7 @@ func (b *logCheck) checkEntry(district, id string, e *casefile.Entry, written ti
 // countEngineEntry counts an entry without a command, and returns how late it was written: the
 // time since it was due and the entry before it was visible to other nodes. A node that
 // is paused while it opens a case commits it only when it resumes.
-func (b *logCheck) countEngineEntry(id string, c *caseLog, e *casefile.Entry, written time.Time) time.Duration {
+func (b *logCheck) countEngineEntry(id string, c *caseLog, e *journal.Entry, written time.Time) time.Duration {
 	if e.Command != "" || e.Deadline.Timer == "" {
 		return 0
 	}
@@ -205,7 +205,7 @@ func (b *logCheck) countEngineEntry(id string, c *caseLog, e *casefile.Entry, wr
 		b.ledger.fault("case %s: entries %d and %d both say: %s", id, first, e.Seq, what)
 	}
 	c.fired[what] = e.Seq
-	if e.Kind == casefile.Expired && !e.At.After(e.Deadline.Due) {
+	if e.Kind == journal.Expired && !e.At.After(e.Deadline.Due) {
 		b.ledger.fault("case %s: entry %d of %v says that %v has passed", id, e.Seq, e.At, e.Deadline.Due)
 	}
 	if e.At.Before(b.since) {

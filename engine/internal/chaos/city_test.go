@@ -32,7 +32,7 @@ roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss, police: Công an | 
 documents: {form: Đơn | Form}
 data:
   name: {type: string, personal: true, title: Tên | Name}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: 2 minutes, stops: [collect], paused_in: [ask], warn_at: [2%, 5%, 10%, 30%, 50%, 1 minute after]}
 open: {title: Nộp | Submit, by: [desk, applicant], needs: [form, name], issues: receipt, to: check}
 states:
@@ -41,7 +41,7 @@ states:
     duty: Kiểm tra | Check
     within: 1 minute
     warn_at: [1%, 3%, 6%, 12%, 25%, 50%, 75%]
-    moves:
+    transitions:
       pass: {title: Trình | Pass, to: sign}
       consult: {title: Hỏi | Consult, to: ask}
       more: {title: Gia hạn | More time, needs: [reason], at_most: 1, extends: {legal: 1 minute}}
@@ -53,14 +53,14 @@ states:
     within: 3 minutes
     opens:
       opinion: {procedure: opinion, at: police, with: {question: form, about: name}}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
   sign:
     owner: boss
     duty: Ký | Sign
     within: 1 minute
     warn_at: [1%, 3%, 6%, 12%, 25%, 50%, 75%]
-    moves:
+    transitions:
       sign: {title: Ký | Sign, to: collect}
       back: {title: Trả lại | Send back, needs: [reason], sends_back: true, at_most: 2, to: check}
       silence: {title: Coi như đồng ý | Deemed signed, after: expiry, to: collect}
@@ -69,7 +69,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 1 minute
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
       never: {title: Không nhận | Never collected, after: expiry, to: lapsed}
   done: {title: Xong | Done, outcome: done}
@@ -91,7 +91,7 @@ states:
     duty: Trả lời | Answer
     within: 1 minute
     warn_at: [1%, 3%, 6%, 12%, 25%, 50%, 75%]
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, to: agreed}
       object: {title: Không | Object, needs: [reason], issues: refusal, to: objected}
       silence: {title: Im lặng | Silence, after: expiry, to: silent}
@@ -185,7 +185,7 @@ source: [Mẫu]
 // engineOn opens the engine that every node, and the harness itself, uses.
 func engineOn(c engine.Config) engine.Config {
 	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(alwaysOpen)) }
-	c.Indicators = func() (*finding.Framework, error) {
+	c.Indicators = func() (*finding.IndicatorSet, error) {
 		return shipped.Read("hurried.yaml", []byte(quickIndicators))
 	}
 	c.Procedures = readProcedure

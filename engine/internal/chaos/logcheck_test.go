@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // Each broken guarantee gets its own complaint. The checks must notice even faults that no
@@ -16,27 +16,27 @@ func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
 	heard := func(l *ledger, what string, at time.Time, seq int64) {
 		l.record("n0", &line{What: what, ID: command, District: "north", Case: "c", Seq: seq, At: at.UnixMicro()})
 	}
-	entry := func(b *logCheck, id string, e casefile.Entry) {
+	entry := func(b *logCheck, id string, e journal.Entry) {
 		if e.At.IsZero() {
 			e.At = noon
 		}
 		b.checkEntry("north", id, &e, noon)
 	}
-	born := func(seq int64, of string) casefile.Entry {
-		return casefile.Entry{Seq: seq, Kind: casefile.Opened, Opening: &casefile.Opening{Parent: casefile.CaseRef{Case: of, District: "north"}}}
+	born := func(seq int64, of string) journal.Entry {
+		return journal.Entry{Seq: seq, Kind: journal.Opened, Opening: &journal.Opening{Parent: journal.CaseRef{Case: of, District: "north"}}}
 	}
-	ordered := casefile.Entry{Seq: 1, Kind: casefile.Opened, ChildRequests: []casefile.ChildRequest{{ID: "kid"}}}
-	timer := casefile.DeadlineEvent{Timer: "legal", Due: noon.Add(-time.Hour)}
+	ordered := journal.Entry{Seq: 1, Kind: journal.Opened, ChildRequests: []journal.ChildRequest{{ID: "kid"}}}
+	timer := journal.DeadlineEvent{Timer: "legal", Due: noon.Add(-time.Hour)}
 	for words, story := range map[string]func(l *ledger, b *logCheck){
 		"": func(l *ledger, b *logCheck) {
 			heard(l, reportTry, noon, 0)
 			heard(l, reportDone, noon, 1)
 			heard(l, reportAgain, noon, 1)
-			entry(b, "c", casefile.Entry{Seq: 1, Command: command, Kind: casefile.Opened, ChildRequests: ordered.ChildRequests})
-			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Stayed})
-			entry(b, "c", casefile.Entry{Seq: 3, Kind: casefile.Warned, Deadline: timer})
-			entry(b, "c", casefile.Entry{Seq: 4, Kind: casefile.TakenBack, TakesBack: 2})
-			entry(b, "c", casefile.Entry{Seq: 5, Kind: casefile.Warned, Deadline: timer})
+			entry(b, "c", journal.Entry{Seq: 1, Command: command, Kind: journal.Opened, ChildRequests: ordered.ChildRequests})
+			entry(b, "c", journal.Entry{Seq: 2, Kind: journal.Stayed})
+			entry(b, "c", journal.Entry{Seq: 3, Kind: journal.Warned, Deadline: timer})
+			entry(b, "c", journal.Entry{Seq: 4, Kind: journal.TakenBack, TakesBack: 2})
+			entry(b, "c", journal.Entry{Seq: 5, Kind: journal.Warned, Deadline: timer})
 			entry(b, "kid", born(1, "c"))
 		},
 		"is lost": func(l *ledger, _ *logCheck) {
@@ -46,7 +46,7 @@ func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
 		"stands at": func(l *ledger, b *logCheck) {
 			heard(l, reportTry, noon, 0)
 			heard(l, reportDone, noon, 2)
-			entry(b, "c", casefile.Entry{Seq: 1, Command: command})
+			entry(b, "c", journal.Entry{Seq: 1, Command: command})
 		},
 		"then as entry": func(l *ledger, _ *logCheck) {
 			heard(l, reportTry, noon, 0)
@@ -56,36 +56,36 @@ func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
 		"was refused, and stands in the log": func(l *ledger, b *logCheck) {
 			heard(l, reportTry, noon, 0)
 			heard(l, reportRefused, noon, 0)
-			entry(b, "c", casefile.Entry{Seq: 1, Command: command})
+			entry(b, "c", journal.Entry{Seq: 1, Command: command})
 		},
 		"an instant 1m0s earlier": func(l *ledger, b *logCheck) {
 			heard(l, reportTry, noon, 0)
 			heard(l, reportDone, noon.Add(-time.Minute), 1)
-			entry(b, "c", casefile.Entry{Seq: 1, Command: command, At: noon.Add(-time.Minute)})
+			entry(b, "c", journal.Entry{Seq: 1, Command: command, At: noon.Add(-time.Minute)})
 		},
 		"made entry 1 of c and entry 2 of c": func(_ *ledger, b *logCheck) {
-			entry(b, "c", casefile.Entry{Seq: 1, Command: other})
-			entry(b, "c", casefile.Entry{Seq: 2, Command: other})
+			entry(b, "c", journal.Entry{Seq: 1, Command: other})
+			entry(b, "c", journal.Entry{Seq: 2, Command: other})
 		},
 		"entry 3 follows 1": func(_ *ledger, b *logCheck) {
-			entry(b, "c", casefile.Entry{Seq: 1})
-			entry(b, "c", casefile.Entry{Seq: 3})
+			entry(b, "c", journal.Entry{Seq: 1})
+			entry(b, "c", journal.Entry{Seq: 3})
 		},
 		"entries 1 and 4 both say": func(_ *ledger, b *logCheck) { // it came before the move that is taken back
-			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.Warned, Deadline: timer})
-			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Stayed})
-			entry(b, "c", casefile.Entry{Seq: 3, Kind: casefile.TakenBack, TakesBack: 2})
-			entry(b, "c", casefile.Entry{Seq: 4, Kind: casefile.Warned, Deadline: timer})
+			entry(b, "c", journal.Entry{Seq: 1, Kind: journal.Warned, Deadline: timer})
+			entry(b, "c", journal.Entry{Seq: 2, Kind: journal.Stayed})
+			entry(b, "c", journal.Entry{Seq: 3, Kind: journal.TakenBack, TakesBack: 2})
+			entry(b, "c", journal.Entry{Seq: 4, Kind: journal.Warned, Deadline: timer})
 		},
 		"entries 1 and 2 both say": func(_ *ledger, b *logCheck) {
-			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.Warned, Deadline: timer})
-			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Warned, Deadline: timer})
+			entry(b, "c", journal.Entry{Seq: 1, Kind: journal.Warned, Deadline: timer})
+			entry(b, "c", journal.Entry{Seq: 2, Kind: journal.Warned, Deadline: timer})
 		},
 		"1ms early": func(_ *ledger, b *logCheck) {
-			entry(b, "c", casefile.Entry{Seq: 1, At: noon.Add(time.Millisecond)})
+			entry(b, "c", journal.Entry{Seq: 1, At: noon.Add(time.Millisecond)})
 		},
 		"has passed": func(_ *ledger, b *logCheck) {
-			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.Expired, Deadline: casefile.DeadlineEvent{Timer: "legal", Due: noon}})
+			entry(b, "c", journal.Entry{Seq: 1, Kind: journal.Expired, Deadline: journal.DeadlineEvent{Timer: "legal", Due: noon}})
 		},
 		"never opened":  func(_ *ledger, b *logCheck) { entry(b, "c", ordered) },
 		"never ordered": func(_ *ledger, b *logCheck) { entry(b, "kid", born(1, "c")) },
@@ -97,11 +97,11 @@ func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
 		"its parent knows": func(_ *ledger, b *logCheck) {
 			entry(b, "c", ordered)
 			entry(b, "kid", born(1, "c"))
-			entry(b, "kid", casefile.Entry{Seq: 2, Kind: casefile.Moved, Outcome: "done"})
+			entry(b, "kid", journal.Entry{Seq: 2, Kind: journal.Moved, Outcome: "done"})
 		},
 		"told twice": func(_ *ledger, b *logCheck) {
-			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.ChildEnded, Child: casefile.RelativeEvent{ID: "kid"}})
-			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.ChildEnded, Child: casefile.RelativeEvent{ID: "kid"}})
+			entry(b, "c", journal.Entry{Seq: 1, Kind: journal.ChildEnded, Child: journal.RelativeEvent{ID: "kid"}})
+			entry(b, "c", journal.Entry{Seq: 2, Kind: journal.ChildEnded, Child: journal.RelativeEvent{ID: "kid"}})
 		},
 		"under fence 1, after 7 under 2": func(l *ledger, _ *logCheck) {
 			l.record("n1", &line{What: reportFence, District: "north", Fence: 1, Position: 8})

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 )
 
@@ -14,8 +14,8 @@ import (
 // the officer and decides again. The choice depends on other cases, so the decision cannot make it (law 1).
 //
 // The choice is no part of the command's digest, so a retry gets its first result whoever has the fewest cases by then.
-func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *casefile.Command, now time.Time) (err error) {
-	cmd.Assignee = "" // an attempt that lost to another writer may have left its choice
+func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *decider.Command, now time.Time) (err error) {
+	cmd.AssignedOfficer = "" // an attempt that lost to another writer may have left its choice
 	tx.Decide(cmd)
 
 	candidates := tx.Candidates()
@@ -23,7 +23,7 @@ func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *casefile.Command
 		return nil
 	}
 
-	cmd.Assignee, err = x.leastLoaded(ctx, tx, candidates, now)
+	cmd.AssignedOfficer, err = x.leastLoaded(ctx, tx, candidates, now)
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (x executor) leastLoaded(ctx context.Context, tx *txn.Txn, candidates []str
 
 	load := map[string]int{} // by officer
 	for _, log := range logs {
-		state, err := x.Districts.Register(ctx, log)
+		state, err := x.Districts.ConfigLog(ctx, log)
 		if err != nil {
 			return "", err
 		}

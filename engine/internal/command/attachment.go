@@ -5,13 +5,13 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/upload"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -27,15 +27,15 @@ func (x executor) checkAttachments(ctx context.Context, sub *submission) error {
 	}
 
 	for name, file := range sub.files() {
-		if _, isFaulty := sub.faults[name]; isFaulty {
+		if _, isFaulty := sub.fieldErrors[name]; isFaulty {
 			continue
 		}
-		fault, err := x.whyUploadIsUnusable(ctx, file)
+		fieldErr, err := x.whyUploadIsUnusable(ctx, file)
 		if err != nil {
 			return err
 		}
-		if !fault.IsZero() {
-			sub.addFault(name, fault)
+		if !fieldErr.IsZero() {
+			sub.addFieldError(name, fieldErr)
 		}
 	}
 	return nil
@@ -60,7 +60,7 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, file record.File) (i1
 	_ = stored.Close() // none of it was read, so a failure to close says nothing about its state
 
 	// The attachment store dates a file by the wall clock, whereas the time of the command may be virtual.
-	isWaiting := !stored.Attached && x.Config.Now().Sub(stored.Stored) < txn.AttachmentLife
+	isWaiting := !stored.Attached && x.Config.Now().Sub(stored.Stored) < txn.AttachmentLifetime
 	switch {
 	case isWaiting:
 		return i18n.Text{}, nil
@@ -83,19 +83,19 @@ func (x executor) checkFileLimits(ctx context.Context, sub *submission, machine 
 
 	for name, file := range sub.files() {
 		declared := machine.Document(name)
-		_, isExtra := casefile.ExtraDocumentTitle(name)
-		_, isFaulty := sub.faults[name]
+		_, isExtra := journal.ExtraDocumentTitle(name)
+		_, isFaulty := sub.fieldErrors[name]
 		// The decision refuses a document that has a fault already, or an unknown name, so its files need not be read.
 		if isFaulty || (declared == nil && !isExtra) {
 			continue
 		}
 
-		fault, err := x.whyFileIsRefused(ctx, declared, file)
+		fieldErr, err := x.whyFileIsRefused(ctx, declared, file)
 		if err != nil {
 			return err
 		}
-		if !fault.IsZero() {
-			sub.addFault(name, fault)
+		if !fieldErr.IsZero() {
+			sub.addFieldError(name, fieldErr)
 		}
 	}
 	return nil

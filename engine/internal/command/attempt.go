@@ -9,17 +9,19 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // preparation is a command that is ready to be decided on one state of its case.
 type preparation struct {
-	cmd    *casefile.Command
+	cmd    *decider.Command
 	loaded *txn.LoadedCase // the state that cmd was prepared for; nil before the first attempt
 	// given are the private values that came with the submission. Preparing adds others, so it always starts from
 	// these.
@@ -59,7 +61,7 @@ func (x executor) prepareAttempt(
 
 // prepareFor checks that the caller may send a submission to a loaded case. It then parses the submission's values, and
 // replaces personal ones with commitments.
-func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.LoadedCase) (*casefile.Command, error) {
+func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.LoadedCase) (*decider.Command, error) {
 	machine := loaded.Machine
 	isOpening := sub.newCase != nil
 
@@ -95,8 +97,8 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 
 	// The base identifies the last entry that the sender has seen. Without it, a program's late answer could move a
 	// case that has changed since the program read it. An opening has no earlier entry to name.
-	if sub.cmd.Actor == casefile.Program && sub.cmd.Base == "" && !isOpening {
-		refusal := &casefile.Refusal{Code: casefile.CodeNoBase, Event: sub.cmd.Event, Reason: baseIsRequired}
+	if sub.cmd.Actor == journal.Program && sub.cmd.IfMatch == "" && !isOpening {
+		refusal := &casefile.Refusal{Code: casefile.CodeIfMatchRequired, Event: sub.cmd.Event, Reason: ifMatchIsRequired}
 		return nil, x.Refused(sub.key.District, sub.key.Case.String(), refusal)
 	}
 
@@ -123,7 +125,7 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	return cmd, checkReceipt(cmd, machine, loaded.Calendar)
 }
 
-var baseIsRequired = i18n.T("a program's answer must name the «base» of the case that it read")
+var ifMatchIsRequired = i18n.T("a program's answer must name the «etag» of the case that it read")
 
 // checkInForce returns an ErrInvalid if a version of a procedure takes effect only after today.
 func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) error {
@@ -140,7 +142,7 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 // decideAndCommit decides and commits a prepared command. If another writer was faster, it reports false, and tx has
 // loaded the case again.
 func (x executor) decideAndCommit(
-	ctx, limited context.Context, sub *submission, cmd *casefile.Command, tx *txn.Txn,
+	ctx, limited context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn,
 ) (done bool, err error) {
 	cmd.Expect, err = sub.lastSeen(ctx, tx)
 	if err != nil {
@@ -159,14 +161,14 @@ func (x executor) decideAndCommit(
 	return tx.Commit(limited, sub.private)
 }
 
-// lastSeen returns the sequence number of the last entry that the sender has seen, for casefile.Command.Expect. It
+// lastSeen returns the sequence number of the last entry that the sender has seen, for decider.Command.Expect. It
 // returns 0 if there is no base to check.
 func (s *submission) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
-	if s.base.Seq == 0 || s.newCase != nil {
+	if s.ifMatch.Seq == 0 || s.newCase != nil {
 		return 0, nil
 	}
 
-	hasEntry, err := tx.HasEntry(ctx, s.base)
+	hasEntry, err := tx.HasEntry(ctx, s.ifMatch)
 	if err != nil {
 		return 0, err
 	}
@@ -174,5 +176,5 @@ func (s *submission) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
 		// A restore may have lost that entry. A number beyond every entry makes the decision refuse the command.
 		return math.MaxInt64, nil
 	}
-	return s.base.Seq, nil
+	return s.ifMatch.Seq, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -71,10 +72,10 @@ func (s *submission) isForOneCase() bool {
 	for key := range s.input {
 		isUnit := key == casefile.UnitName || strings.HasPrefix(key, casefile.UnitPrefix)
 		isShared := key == procedure.NeedReason || key == casefile.OfficerName || isUnit
-		isTermOfRuling := s.cmd.Event == casefile.EventRule && isRulingValue(key) && key != casefile.RulingRevoke
+		isTermOfRuling := s.cmd.Event == journal.EventRule && isRulingValue(key) && key != casefile.RulingRevoke
 		if !isShared && !isTermOfRuling {
 			return true
 		}
 	}
-	return s.cmd.Finding != "" || s.cmd.Base != "" || s.cmd.InTx != nil
+	return s.cmd.Finding != "" || s.cmd.IfMatch != "" || s.cmd.InTx != nil
 }

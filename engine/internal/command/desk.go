@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -28,7 +30,7 @@ func (x executor) qualifyActor(ctx context.Context, sub *submission, district st
 // isFromOtherDesk reports whether a submission claims to come from the desk of another district. The only other command
 // of another district's officer is an auditor's Admit.
 func (s *submission) isFromOtherDesk() bool {
-	return strings.Contains(s.cmd.Actor, ":") && s.cmd.Event != casefile.EventAdmit
+	return strings.Contains(s.cmd.Actor, ":") && s.cmd.Event != journal.EventAdmit
 }
 
 // actAsOtherDesk makes a submission that of a receiving desk. It returns denial unless the caller belongs to another
@@ -53,11 +55,11 @@ func (x executor) actAsOtherDesk(ctx context.Context, sub *submission, district 
 
 // The reasons for which a submission from another district's desk is refused.
 var (
-	onlyDeskOfProvince = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
-	notConfidential    = i18n.T("a case of a confidential procedure can be received only in its own district")
-	notAnApplication   = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
-	noEarlierTime      = i18n.T("only the district that handles the case can record an earlier time; leave that time empty, and tell that district's desk when the applicant came")
-	onlyDesksMoves     = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
+	onlyDeskOfProvince  = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
+	notConfidential     = i18n.T("a case of a confidential procedure can be received only in its own district")
+	notAnApplication    = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
+	noEarlierTime       = i18n.T("only the district that handles the case can record an earlier time; leave that time empty, and tell that district's desk when the applicant came")
+	onlyDeskTransitions = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
 )
 
 // checkOtherDesk refuses a submission from another district's desk, unless that desk took the case in or may open it,
@@ -80,8 +82,8 @@ func (x executor) checkOtherDesk(
 	// act for the applicant. It may not stand in for an officer or choose one, because they are the other district's
 	// staff.
 	cmd := &sub.cmd
-	isMove := cmd.Event == "" || cmd.Event == casefile.EventOpen || m.Event(cmd.Event) != nil
-	standsInForOfficer := cmd.For != "" && cmd.For != casefile.Applicant
+	isTransition := cmd.Event == "" || cmd.Event == journal.EventOpen || m.Event(cmd.Event) != nil
+	standsInForOfficer := cmd.For != "" && cmd.For != journal.Applicant
 	namesOfficer := sub.input.Has(casefile.OfficerName) || standsInForOfficer
 	statesTime := sub.opening != nil && sub.opening.Received != ""
 	hasKey := sub.opening != nil && sub.opening.Key != ""
@@ -95,8 +97,8 @@ func (x executor) checkOtherDesk(
 		return x.refuseOtherDesk(sub, notAnApplication)
 	case !isAtDesk:
 		return x.refuseOtherDesk(sub, onlyDeskOfProvince)
-	case !isMove || namesOfficer:
-		return x.refuseOtherDesk(sub, onlyDesksMoves)
+	case !isTransition || namesOfficer:
+		return x.refuseOtherDesk(sub, onlyDeskTransitions)
 	case statesTime: // an earlier receipt would shorten the time that the other district has for the case
 		return x.refuseOtherDesk(sub, noEarlierTime)
 	case hasKey: // any desk of the province could find out which keys are taken
@@ -132,8 +134,8 @@ func (x executor) otherDesksOptions(
 	ctx context.Context, sub *submission, described *presenter.Case,
 ) ([]view.Option, error) {
 	// checkOtherDesk would let Admit pass, because it takes the sender for an auditor.
-	if sub.cmd.Event == casefile.EventAdmit {
-		return nil, x.refuseOtherDesk(sub, onlyDesksMoves)
+	if sub.cmd.Event == journal.EventAdmit {
+		return nil, x.refuseOtherDesk(sub, onlyDeskTransitions)
 	}
 	if err := x.checkOtherDesk(ctx, sub, described.Machine, described.File); err != nil {
 		return nil, err
@@ -149,14 +151,14 @@ func (x executor) otherDesksOptions(
 
 	// A list just omits what the desk may not do. A submission for one event, or for the opening, is told why not.
 	asksForOne := sub.cmd.Event != "" || !described.File.Started()
-	isOfficerField := func(field casefile.Field) bool { return field.Key() == casefile.OfficerName }
+	isOfficerField := func(field decider.Field) bool { return field.Key() == casefile.OfficerName }
 
-	var offered []casefile.Option
+	var offered []decider.Option
 	for _, option := range options {
 		isForOthers := option.Refusal != nil && option.Refusal.Code == casefile.CodeNotYours
-		if option.Move == nil || isForOthers { // a built-in event has no Move
+		if option.Transition == nil || isForOthers { // a built-in event has no Move
 			if asksForOne {
-				return nil, x.refuseOtherDesk(sub, onlyDesksMoves)
+				return nil, x.refuseOtherDesk(sub, onlyDeskTransitions)
 			}
 			continue
 		}

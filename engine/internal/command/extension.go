@@ -46,11 +46,11 @@ func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, 
 	}
 
 	timer := sub.input.Text(casefile.FieldName)
-	moves := current.Machine.State(current.State).Moves
-	for _, move := range moves {
-		for _, extension := range move.Extends {
+	transitions := current.Machine.State(current.State).Transitions
+	for _, transition := range transitions {
+		for _, extension := range transition.Extends {
 			if extension.Timer == timer {
-				return move.Event, nil
+				return transition.Event, nil
 			}
 		}
 	}
@@ -63,12 +63,12 @@ func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, 
 	reason := i18n.T("no move in this state extends «%s»", title)
 
 	// If the state has an apology for a delay, the refusal suggests that instead. Nobody can choose an automatic move.
-	isApology := func(move *procedure.Move) bool {
-		return !move.Automatic() && slices.Contains(move.Issues, procedure.Apology)
+	isApology := func(transition *procedure.Transition) bool {
+		return !transition.Automatic() && slices.Contains(transition.Issues, procedure.Apology)
 	}
-	if i := slices.IndexFunc(moves, isApology); i >= 0 {
+	if i := slices.IndexFunc(transitions, isApology); i >= 0 {
 		reason = i18n.T("no move in this state extends «%s»; if the result will be late, use «%s», which promises a new date but moves no limit",
-			title, moves[i].Title)
+			title, transitions[i].Title)
 	}
 	return "", x.refusalError(ctx, sub, current.Machine, &casefile.Refusal{
 		Code:   casefile.CodeTimer,

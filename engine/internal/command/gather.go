@@ -3,8 +3,8 @@ package command
 import (
 	"context"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // catchUp fires the timers of a case's descendants if the command moves a virtual clock, because no background work
@@ -32,11 +32,11 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 	switch sub.cmd.Event {
 	case eventExtend:
 		return x.prepareExtension(ctx, sub)
-	case casefile.EventReopen, casefile.EventReceivedEarlier, casefile.EventConfirm, casefile.EventDecline:
+	case journal.EventReopen, journal.EventReceivedEarlier, journal.EventConfirm, journal.EventDecline:
 		return x.prepareCorrection(ctx, sub)
-	case casefile.EventVoid:
+	case journal.EventVoid:
 		return x.findOriginal(ctx, sub)
-	case casefile.EventAnswer:
+	case journal.EventAnswer:
 		return x.prepareAnswer(ctx, sub)
 	}
 	return nil

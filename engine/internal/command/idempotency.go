@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -25,7 +25,7 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 	}
 
 	// A refusal by the loop policy is journalled under the command's id, so its retry is refused again.
-	if entry.Kind == casefile.RefusedByPolicy {
+	if entry.Kind == journal.RefusedByPolicy {
 		return Result{}, x.loopPolicyError(ctx, sub, &entry)
 	}
 
@@ -54,13 +54,13 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 // checkIsRetry returns an ErrConflict unless a submission passes as a repeat of the command that was accepted under its
 // id. caseID, first and private are the case, the entry and the private values of that command.
 func (x executor) checkIsRetry(
-	ctx context.Context, sub *submission, caseID uuid.UUID, first *casefile.Entry, private []store.PrivateValue,
+	ctx context.Context, sub *submission, caseID uuid.UUID, first *journal.Entry, private []store.PrivateValue,
 ) error {
 	// Without a key, an applicant's command ids are their own. With one, the id derives from the key, so the first
 	// command may be anybody's. The digest tells officers apart by the actor, but applicants only by Opening.Applicant,
 	// and two services may use the same one for different people.
 	hasKey := sub.newCase != nil && sub.newCase.Key != ""
-	if hasKey && sub.cmd.Actor == casefile.Applicant && sub.service != nil && first.Service != sub.service.name {
+	if hasKey && sub.cmd.Actor == journal.Applicant && sub.service != nil && first.Service != sub.service.name {
 		return errKeyInUse(sub, sub.newCase.Key)
 	}
 
@@ -89,7 +89,7 @@ func (x executor) checkIsRetry(
 // readCommand returns the entry of an accepted command, and the private values that were stored with it.
 func (x executor) readCommand(
 	ctx context.Context, district string, rec store.Record,
-) (casefile.Entry, []store.PrivateValue, error) {
+) (journal.Entry, []store.PrivateValue, error) {
 	entry, err := record.DecodeEntry(rec)
 	if err != nil {
 		return entry, nil, errmap.Wrap(err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -12,12 +13,12 @@ import (
 // requestOfLacks returns the supplement request that follows this opening in its first state, or nil if the state has
 // none.
 func (s *submission) requestOfLacks(machine *procedure.Machine, firstState string) *submission {
-	move := casefile.SupplementRequest(machine, machine.State(firstState))
-	if move == nil {
+	transition := decider.SupplementRequest(machine, machine.State(firstState))
+	if transition == nil {
 		return nil
 	}
 
-	return s.followUp(procedure.NeedLacks, move.Event, s.input.Only(procedure.NeedLacks, procedure.NeedReason))
+	return s.followUp(procedure.NeedLacks, transition.Event, s.input.Only(procedure.NeedLacks, procedure.NeedReason))
 }
 
 // tryRequestOfLacks returns the refusal of the supplement request that would follow an incomplete opening, so that no
@@ -31,10 +32,10 @@ func (s *submission) tryRequestOfLacks(ctx context.Context, exec executor) error
 	if err != nil {
 		return exec.explainError(ctx, s, err)
 	}
-	if !casefile.MayOpenIncomplete(empty.Machine) { // the opening refuses Lacks, or has its own use for it
+	if !decider.MayOpenIncomplete(empty.Machine) { // the opening refuses Lacks, or has its own use for it
 		return nil
 	}
-	state, err := exec.Districts.Register(ctx, s.key.District)
+	state, err := exec.Districts.ConfigLog(ctx, s.key.District)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/core"
@@ -18,6 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -104,7 +106,7 @@ func (x *migrator) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if why := casefile.CheckStateMap(from.Machine, to.Machine, casefile.NewStateMap(x.States)); !why.IsZero() {
+	if why := decider.CheckStateMap(from.Machine, to.Machine, journal.NewStateMap(x.States)); !why.IsZero() {
 		return &errs.Error{Kind: errs.ErrInvalid, Message: why}
 	}
 
@@ -281,10 +283,10 @@ func (x *migrator) newSubmission(ctx context.Context, by string, key store.Key) 
 		}
 	}
 
-	sub.cmd.Actor = casefile.Engine
+	sub.cmd.Actor = journal.Engine
 	sub.key = key
 	sub.now = x.At
-	sub.migration = &casefile.MigrationInput{From: x.From, To: x.to, By: by, States: casefile.NewStateMap(x.States)}
+	sub.migration = &decider.MigrationInput{From: x.From, To: x.to, By: by, States: journal.NewStateMap(x.States)}
 	sub.id, err = record.NewID(sub.now, sub.random)
 	return sub, err
 }
@@ -295,13 +297,13 @@ func (x *migrator) newSubmission(ctx context.Context, by string, key store.Key) 
 func (x *migrator) try(
 	ctx context.Context, stored txn.StoredCase, sub submission,
 ) (before *casefile.Case, result presenter.MigrationResult, err error) {
-	state, err := x.Districts.Register(ctx, stored.District)
+	state, err := x.Districts.ConfigLog(ctx, stored.District)
 	if err != nil {
 		return nil, result, errmap.Wrap(err)
 	}
 	if state.Calendar(stored.Calendar) == nil {
 		// The case uses a calendar that was recorded after this copy of the register was read.
-		state, err = x.Node.Registers.Refresh(ctx, stored.District)
+		state, err = x.Node.ConfigLogs.Refresh(ctx, stored.District)
 		if err != nil {
 			return nil, result, errmap.Wrap(err)
 		}
@@ -309,18 +311,18 @@ func (x *migrator) try(
 
 	// A decision without a command brings the case up to date: it fires the timers that are due, and applies the
 	// register's new records. The second decision then begins with the entry of the migration itself.
-	var timers casefile.Decision
+	var timers decider.Decision
 	asked := calendar.Later(sub.now, stored.At) // the case may have moved since a dry run began
 	now := directory.AfterLastRecord(state, asked)
-	if err := casefile.DecideIn(stored.Machine, state, state.Timeline, stored.Case, nil, now, &timers); err != nil {
+	if err := decider.DecideIn(stored.Machine, state, state.Timeline, stored.Case, nil, now, &timers); err != nil {
 		return nil, result, errmap.Wrap(err)
 	}
 	before = timers.After()
 
-	var migrated casefile.Decision
+	var migrated decider.Decision
 	cmd, err := sub.prepare(before, stored.Machine, state.LatestCalendar())
 	if err == nil {
-		err = casefile.DecideIn(stored.Machine, state, state.Timeline, before, cmd, now, &migrated)
+		err = decider.DecideIn(stored.Machine, state, state.Timeline, before, cmd, now, &migrated)
 	}
 	if refusal, ok := errors.AsType[*casefile.Refusal](err); ok {
 		return before, presenter.MigrationResult{Refusal: refusal}, nil

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -32,7 +33,7 @@ func BeginReassignment(
 	// A dry run writes nothing, so it need not be rejected, as a change is, while the clock is not trusted.
 	mode := core.Change
 	if asked.DryRun {
-		mode = core.RegisterQuery
+		mode = core.ConfigLogQuery
 	}
 	ctx, call, err := begin(ctx, scope, mode)
 	if err != nil {
@@ -117,7 +118,7 @@ func TryAssignEach(
 
 		for i, subject := range subjects {
 			given := map[string]any{casefile.OfficerName: officer}
-			assignment := Command{Event: casefile.EventAssign, Input: given, Base: page[i].Base}
+			assignment := Command{Event: journal.EventAssign, Input: given, IfMatch: page[i].ETag}
 			refusal, err := exec.tryCommand(ctx, subject, assignment)
 			if err != nil {
 				return nil, err

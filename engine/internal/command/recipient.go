@@ -6,9 +6,11 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -18,7 +20,7 @@ func (x executor) findRecipient(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
 	sub.recipient = nil // an earlier attempt to commit may have set it
-	mayChoose := sub.cmd.Event == casefile.EventCorrect || sub.input.Text(procedure.ResultBy) != ""
+	mayChoose := sub.cmd.Event == journal.EventCorrect || sub.input.Text(procedure.ResultBy) != ""
 	if !mayChoose && !asksForDelivery(machine, file) && !file.MayIssueDecision(machine) {
 		return nil
 	}
@@ -36,7 +38,7 @@ func (x executor) findRecipient(
 	}
 
 	subject := presenter.Case{File: file}
-	isRead := func(d casefile.Datum) bool { return d.Name == procedure.ResultBy || d.Name == procedure.Address }
+	isRead := func(d journal.FieldValue) bool { return d.Name == procedure.ResultBy || d.Name == procedure.Address }
 	if slices.ContainsFunc(file.Data, isRead) {
 		key := record.CaseKey(file.District, file.ID)
 		private, err := store.PrivateOf(ctx, x.Store, key.District, key.Case)
@@ -47,7 +49,7 @@ func (x executor) findRecipient(
 	}
 
 	values := subject.Values()
-	sub.recipient = &casefile.Recipient{
+	sub.recipient = &decider.Recipient{
 		ResultBy:    values[procedure.ResultBy],
 		HasAddress:  values[procedure.Address] != "",
 		MayDownload: x.Config.Attachments != nil && !machine.Confidential,
@@ -59,8 +61,8 @@ func (x executor) findRecipient(
 // post needs an address before anything is chosen.
 func asksForDelivery(machine *procedure.Machine, file *casefile.Case) bool {
 	isDelivery := func(need procedure.Need) bool { return need.Name == procedure.ResultBy }
-	return file.Started() && slices.ContainsFunc(machine.State(file.State).Moves, func(move *procedure.Move) bool {
-		return slices.ContainsFunc(move.Needs, isDelivery) || slices.ContainsFunc(move.Contact, isDelivery)
+	return file.Started() && slices.ContainsFunc(machine.State(file.State).Transitions, func(transition *procedure.Transition) bool {
+		return slices.ContainsFunc(transition.Needs, isDelivery) || slices.ContainsFunc(transition.Contact, isDelivery)
 	})
 }
 

@@ -7,11 +7,13 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/concurrent"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -58,7 +60,7 @@ func programError(failure *store.ProgramError) error {
 }
 
 // loopPolicyError returns the refusal that a RefusedByPolicy entry records.
-func (x executor) loopPolicyError(ctx context.Context, sub *submission, entry *casefile.Entry) error {
+func (x executor) loopPolicyError(ctx context.Context, sub *submission, entry *journal.Entry) error {
 	current, err := x.LoadCase(ctx, sub.key)
 	if err != nil {
 		return err
@@ -129,7 +131,7 @@ func (x executor) useDisplayNames(ctx context.Context, sub *submission, refusal 
 	if refusal.Code == casefile.CodeContinued {
 		former := x.Districts.DistrictTitle(ctx, district)
 		successor := x.Districts.DistrictTitle(ctx, refusal.Names[0])
-		refusal.Reason = casefile.ContinuedReason(former, successor)
+		refusal.Reason = decider.ContinuedReason(former, successor)
 	}
 }
 

@@ -3,15 +3,16 @@ package command
 import (
 	"context"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // answer turns the outcome of a transaction into a result or a refusal.
-func (x executor) answer(ctx context.Context, sub *submission, cmd *casefile.Command, tx *txn.Txn) (Result, error) {
+func (x executor) answer(ctx context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn) (Result, error) {
 	switch outcome := &tx.Result; {
 	case outcome.First != nil: // a command with this id was accepted before
 		return x.replay(ctx, sub, *outcome.First)
@@ -27,7 +28,7 @@ func (x executor) answer(ctx context.Context, sub *submission, cmd *casefile.Com
 }
 
 // acceptedResult builds the result of a command that tx has just committed, without reading the case again.
-func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *casefile.Command, tx *txn.Txn) Result {
+func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn) Result {
 	committed := &tx.Result
 
 	// The result names these limits too, but a worker of Engine.Work sees no result.
@@ -65,7 +66,7 @@ func FoldAfter(ctx context.Context, call *core.Call, result *Result) (txn.Stored
 			return txn.StoredCase{}, err
 		}
 		// The engine appends the consequences of a command at the command's own time, and under no command id.
-		isConsequence := entry.Actor == casefile.Engine && entry.Command == "" && entry.At.Equal(result.RawEntry.At)
+		isConsequence := entry.Actor == journal.Engine && entry.Command == "" && entry.At.Equal(result.RawEntry.At)
 		if !isConsequence {
 			break
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -29,14 +30,14 @@ func (x executor) findNumberHolder(
 
 	number := record.NormalResultNumber(sub.input.Text(procedure.ResultNumber))
 	// The head who confirms a correction is warned as its requester was. A submission for forms may name no event.
-	mayConfirm := file.Pending != nil && (sub.cmd.Event == casefile.EventConfirm || sub.cmd.Event == "")
+	mayConfirm := file.Pending != nil && (sub.cmd.Event == journal.EventConfirm || sub.cmd.Event == "")
 	if number == "" && mayConfirm {
 		number = resultNumberIn(file.Pending.Data)
 	}
 
 	keepsNumber := number == resultNumberIn(file.Data) // a reissued result may do so, even if its number is shared
 	// A program could not answer the refusal, and an applicant may see no other case.
-	isExempt := sub.cmd.Actor == casefile.Program || sub.cmd.Actor == casefile.Applicant
+	isExempt := sub.cmd.Actor == journal.Program || sub.cmd.Actor == journal.Applicant
 	if number == "" || keepsNumber || isExempt {
 		return nil
 	}
@@ -102,8 +103,8 @@ func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
 }
 
 // resultNumberIn returns the normalised number of a result among some data, or "" if there is none or it is personal.
-func resultNumberIn(data []casefile.Datum) string {
-	i := slices.IndexFunc(data, func(d casefile.Datum) bool { return d.Name == procedure.ResultNumber })
+func resultNumberIn(data []journal.FieldValue) string {
+	i := slices.IndexFunc(data, func(d journal.FieldValue) bool { return d.Name == procedure.ResultNumber })
 	if i < 0 {
 		return ""
 	}

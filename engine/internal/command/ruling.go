@@ -9,10 +9,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/input"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -25,8 +27,8 @@ var rulingValues = []string{
 func isRulingValue(name string) bool { return slices.Contains(rulingValues, name) }
 
 // parseRuling converts the values of Rule. One that cannot be read is no error here: the decision refuses it.
-func parseRuling(values input.Input, zone calendar.Zone) *casefile.RulingInput {
-	ruling := &casefile.RulingInput{}
+func parseRuling(values input.Input, zone calendar.Zone) *decider.RulingInput {
+	ruling := &decider.RulingInput{}
 	valueOf := func(name string) string { return strings.TrimSpace(values.Text(name)) }
 	timeOf := func(name string) time.Time {
 		// An empty value is absent, not unreadable. A revocation takes no period, and the decision asks for a time that
@@ -61,7 +63,7 @@ func parseRuling(values input.Input, zone calendar.Zone) *casefile.RulingInput {
 // It must precede every attempt to commit. A commit fails if the journal has grown since the case was loaded, or the
 // register has gained a record that is older than the ruling. So a ruling is stored only after the entries, and under
 // the heads, that were checked.
-func checkRuling(ctx context.Context, tx *txn.Txn, cmd *casefile.Command) error {
+func checkRuling(ctx context.Context, tx *txn.Txn, cmd *decider.Command) error {
 	if cmd.Ruling == nil {
 		return nil
 	}
@@ -70,20 +72,20 @@ func checkRuling(ctx context.Context, tx *txn.Txn, cmd *casefile.Command) error 
 	if err != nil {
 		return err
 	}
-	cmd.Ruling.Refusal = account.Of(h).CheckRuling(cmd.Actor, &cmd.Ruling.Ruling)
+	cmd.Ruling.Refusal = attribution.Of(h).CheckRuling(cmd.Actor, &cmd.Ruling.Ruling)
 	return nil
 }
 
 // nameWhoMayRule says whose time it is, and which head may rule on it, in the refusal of an officer who may rule on no
 // time at all. The decision cannot say that, because it does not see the spans. Any other refusal stays as it is.
-func nameWhoMayRule(cmd *casefile.Command, refusal *casefile.Refusal) {
+func nameWhoMayRule(cmd *decider.Command, refusal *casefile.Refusal) {
 	lacksRight := func(r *casefile.Refusal) bool { return r != nil && r.Code == casefile.CodeNotYours }
 	if cmd.Ruling == nil || !lacksRight(refusal) || !lacksRight(cmd.Ruling.Refusal) {
 		return
 	}
 
 	// A substitute must learn that a ruling is made only in person, and an applicant nothing of the account.
-	if cmd.For == "" && cmd.Actor != casefile.Applicant {
+	if cmd.For == "" && cmd.Actor != journal.Applicant {
 		refusal.Reason = cmd.Ruling.Refusal.Reason
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"crypto/sha256"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/canonical"
 	"github.com/motcua/motcua/engine/internal/input"
-	"github.com/motcua/motcua/engine/internal/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -30,7 +30,7 @@ func (s *submission) digest(private []store.PrivateValue) (digest [32]byte, salt
 		salt = sha256.Sum256(bytes.Join(salts, nil))
 	}
 	content := s.contentHash()
-	return journal.Digest(salt, content[:]), len(salts)
+	return canonical.Digest(salt, content[:]), len(salts)
 }
 
 // contentHash returns the SHA-256 of the content by which one command is told from another with the same id. Not every
@@ -40,7 +40,7 @@ func (s *submission) digest(private []store.PrivateValue) (digest [32]byte, salt
 func (s *submission) contentHash() [32]byte {
 	cmd := &s.cmd
 	opening := s.opening
-	out := journal.NewWriter(nil)
+	out := canonical.NewWriter(nil)
 
 	// An opening has no case yet that the caller could have named. It is identified by its own fields below.
 	if opening == nil {
@@ -65,7 +65,7 @@ func (s *submission) contentHash() [32]byte {
 
 // writeInput writes one key of an input with its value. It needs no procedure, so a retry has the same digest after the
 // case has migrated.
-func writeInput(out *journal.Writer, tag uint64, key string, value input.Value) {
+func writeInput(out *canonical.Writer, tag uint64, key string, value input.Value) {
 	start := out.Begin(tag)
 	defer out.End(start)
 	out.Item(1, key)

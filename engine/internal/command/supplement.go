@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -23,11 +24,11 @@ func (x executor) findFiled(
 		return nil
 	}
 
-	move := machine.State(file.State).Move(sub.cmd.Event)
-	var supplemented []casefile.Document
+	transition := machine.State(file.State).Transition(sub.cmd.Event)
+	var supplemented []journal.Document
 	for _, document := range file.Documents {
 		_, isGiven := sub.input[document.Name]
-		if isGiven && document.Files != "" && presenter.IsSupplement(machine, file, move, document.Name) {
+		if isGiven && document.Files != "" && presenter.IsSupplement(machine, file, transition, document.Name) {
 			supplemented = append(supplemented, document)
 		}
 	}

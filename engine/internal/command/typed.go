@@ -56,10 +56,10 @@ func (s *submission) readTyped(fieldType procedure.Type, typed string, local cal
 	return typed, true
 }
 
-// faultOf says why a value that looks right for its field cannot be used, or returns the zero Text.
-func faultOf(f *procedure.Field, text string, local calendar.Zone) i18n.Text {
+// fieldErrorOf says why a value that looks right for its field cannot be used, or returns the zero Text.
+func fieldErrorOf(f *procedure.Field, text string, local calendar.Zone) i18n.Text {
 	if f.Name == procedure.Phone && f.Type == procedure.String {
-		return presenter.ContactFault(text, local.IsVietnam())
+		return presenter.ContactProblem(text, local.IsVietnam())
 	}
 	if f.Type == procedure.Instant {
 		if err := calendar.CheckSkipped(text, local); err != nil {

@@ -29,8 +29,8 @@ const (
 	ChangeIgnoringClock
 	// Query reads cases as of the scope's time, with everything that has fallen due by then.
 	Query
-	// RegisterQuery is Query for a call that reads no case, and so need not compute what has fallen due.
-	RegisterQuery
+	// ConfigLogQuery is Query for a call that reads no case, and so need not compute what has fallen due.
+	ConfigLogQuery
 )
 
 // Call is one call on behalf of a caller. It remembers what it has read, so it must not outlive the method that
@@ -67,7 +67,7 @@ func Begin(ctx context.Context, scope snapshot.Scope, mode Mode) (context.Contex
 		return ctx, nil, errs.New(errs.ErrInvalid, "a view of another time is read-only")
 	}
 
-	ctx = directory.WithRegisterCache(ctx)
+	ctx = directory.WithConfigLogCache(ctx)
 	c := newCall(snapshot.New(scope))
 	if err := c.Rights.CheckCaller(ctx); err != nil {
 		return ctx, nil, err
@@ -97,7 +97,7 @@ func (c *Call) prepare(ctx context.Context, mode Mode) error {
 		return c.Districts.CheckClock(ctx)
 	case Query:
 		return c.becomeQuery(ctx, c.Node.Cases.Reader())
-	case RegisterQuery:
+	case ConfigLogQuery:
 		if c.IsRewound() {
 			return c.becomeQuery(ctx, c.Node.Cases.Reader())
 		}

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -44,16 +44,16 @@ func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 		return err
 	}
 
-	kind := register.TokenKind
+	kind := configlog.TokenKind
 	if cred.IsInvitation {
-		kind = register.InvitationKind
+		kind = configlog.InvitationKind
 	}
-	body := register.Credential{Officer: cred.For.Officer, Until: cred.Until}
+	body := configlog.Credential{Officer: cred.For.Officer, Until: cred.Until}
 	if service := cred.For.Service; service != nil {
 		body.Service, _ = json.Marshal(service) // strings and booleans cannot fail
 	}
-	err = e.Districts.AppendEvidence(ctx, district, author, func(*register.State) ([]register.Record, error) {
-		return []register.Record{register.Evidence(kind, cred.ID, body)}, nil
+	err = e.Districts.AppendEvidence(ctx, district, author, func(*configlog.State) ([]configlog.Record, error) {
+		return []configlog.Record{configlog.Evidence(kind, cred.ID, body)}, nil
 	})
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/attachment"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -17,7 +18,6 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -56,7 +56,7 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	})
 
 	e := new(Engine)
-	above := districts.Above{
+	above := districts.Callbacks{
 		OpenCases: e.openCases,
 		History:   e.describeHistory,
 		Officer:   e.findOfficer,
@@ -91,11 +91,11 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string) ([]*
 
 // describeHistory implements [districts.Above].History.
 func (e *Engine) describeHistory(
-	ctx context.Context, d *presenter.District, changes []register.Change, runs []*source.Summary,
-) (adminview.RegisterHistory, error) {
+	ctx context.Context, d *presenter.District, changes []configlog.Change, runs []*source.Summary,
+) (adminview.ConfigLogHistory, error) {
 	ctx, call, err := Begin(ctx, e.Operator().In(d.Lang), Present)
 	if err != nil {
-		return adminview.RegisterHistory{}, err
+		return adminview.ConfigLogHistory{}, err
 	}
 	return call.History(ctx, d, changes, runs)
 }

@@ -10,11 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -140,7 +140,7 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 	}
 
 	var event view.Event
-	err = journal.WithHistory(district.Register, func(h *history.History) error {
+	err = journal.WithHistory(district.ConfigLog, func(h *history.History) error {
 		described := &presenter.Case{
 			District: district,
 			File:     h.Case,
@@ -174,7 +174,7 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 }
 
 // deliveredEvent builds the event for the last entry of a case, which must have its history and its procedure.
-func deliveredEvent(described *presenter.Case, entry *casefile.Entry, delivery *subscription.Delivery) view.Event {
+func deliveredEvent(described *presenter.Case, entry *journal.Entry, delivery *subscription.Delivery) view.Event {
 	event := described.Event(entry, delivery.Position)
 	// After a restore another entry may get the same sequence number, but not the same hash.
 	event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
@@ -183,6 +183,6 @@ func deliveredEvent(described *presenter.Case, entry *casefile.Entry, delivery *
 	// The handler may change what it gets, and these slices belong to an entry that is cached.
 	event.Entry.Lacks = slices.Clone(event.Entry.Lacks)
 	event.Entry.Slips = slices.Clone(event.Entry.Slips)
-	event.Entry.Cites = slices.Clone(event.Entry.Cites)
+	event.Entry.Evidence = slices.Clone(event.Entry.Evidence)
 	return event
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/districts"
-	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/node/overlay"
 )
 
 // Rehearse makes a change in an engine that reads the store of live, has no plugins and writes only to memory. It
@@ -17,7 +17,7 @@ func Rehearse(ctx context.Context, live *snapshot.Source, change func(*Engine) e
 	if err != nil {
 		return nil, err
 	}
-	written := projection.NewRehearsal(live.Store, now)
+	written := overlay.NewRehearsal(live.Store, now)
 
 	config := *live.Config
 	config.Store = written
@@ -30,7 +30,7 @@ func Rehearse(ctx context.Context, live *snapshot.Source, change func(*Engine) e
 		return nil, err
 	}
 	stage.Node.Machines.StartFrom(live.Node.Machines)
-	stage.Node.Registers.StartFrom(live.Node.Registers)
+	stage.Node.ConfigLogs.StartFrom(live.Node.ConfigLogs)
 	stage.Node.Directory.StartFrom(live.Node.Directory)
 	stage.Districts.IsRehearsal = true
 

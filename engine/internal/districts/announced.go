@@ -30,7 +30,7 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 	}
 
 	var inForce *calendar.Calendar
-	if state := svc.Node.Registers.Cached(file.District); state != nil {
+	if state := svc.Node.ConfigLogs.Cached(file.District); state != nil {
 		inForce = state.LatestCalendar()
 	}
 
@@ -49,11 +49,11 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 
 	message := i18n.T("the announced days off replace the proposed ones, but the list lacks %s; list every day off of the year, including the statutory holidays",
 		joinDates(dropped))
-	fault := file.Warning("announced", message)
+	diag := file.Warning("announced", message)
 	if file.opts.plannedFor == 0 { // a scheduled file was accepted when it was scheduled
-		fault.Warning = inForce != nil && !slices.ContainsFunc(dropped, inForce.Provisional)
+		diag.Warning = inForce != nil && !slices.ContainsFunc(dropped, inForce.Provisional)
 	}
-	file.warnings = append(file.warnings, fault)
+	file.warnings = append(file.warnings, diag)
 	return errmap.WrapFileError(file.warnings.Err())
 }
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -91,7 +91,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 
 	// In another district's register, a plain id would name one of that district's own officers. The operator belongs
 	// to no district, and an author of the form "district:id" has one already.
-	if by != register.CommandLine && !strings.Contains(by, ":") {
+	if by != configlog.CommandLine && !strings.Contains(by, ":") {
 		by = file.District + ":" + by
 	}
 
@@ -103,7 +103,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			continue
 		}
 
-		rebind := func(state *register.State, now time.Time) ([]register.Record, error) {
+		rebind := func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
 			changes, err := o.redirectedBindings(state.Timeline.Facts(), other.District, file.Continues)
 			if err != nil {
 				return nil, err
@@ -114,7 +114,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 
 			return state.RecordsForFacts(changes, by, now)
 		}
-		if _, err := o.service.AppendToRegister(o.ctx, other.District, rebind); err != nil {
+		if _, err := o.service.AppendToConfigLog(o.ctx, other.District, rebind); err != nil {
 			return err
 		}
 	}

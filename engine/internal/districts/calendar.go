@@ -10,15 +10,15 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // standardCalendar returns a district's calendar under an adoption, which may be zero, and its description. New hours
 // apply from the start of the adoption, however late it is recorded.
-func standardCalendar(state *register.State, adoption register.Adoption) (*calendar.Calendar, keptOverrides, error) {
+func standardCalendar(state *configlog.State, adoption configlog.Adoption) (*calendar.Calendar, keptOverrides, error) {
 	kept, err := overridesOf(state)
 	if err != nil {
 		return nil, kept, err
@@ -44,7 +44,7 @@ func asBase(standard *calendar.Calendar) *calendar.Data {
 
 // copiedCalendar returns a member's calendar on that of its province, and its description. It gets the province's
 // changes of hours with their dates or, if it has hours of its own, the changes of the working days.
-func copiedCalendar(member *register.State, standard *calendar.Calendar) (*calendar.Calendar, keptOverrides, error) {
+func copiedCalendar(member *configlog.State, standard *calendar.Calendar) (*calendar.Calendar, keptOverrides, error) {
 	old, err := overridesOf(member)
 	if err != nil {
 		return nil, old, err
@@ -62,7 +62,7 @@ func copiedCalendar(member *register.State, standard *calendar.Calendar) (*calen
 		return nil, kept, err
 	}
 	data := cal.Data()
-	data.Earlier = register.FollowHours(member.LatestCalendar().Data(), before, after)
+	data.Earlier = configlog.FollowHours(member.LatestCalendar().Data(), before, after)
 
 	isTooOld := func(hours calendar.EarlierSessions) bool { return hours.Until < data.From }
 	data.Earlier = slices.DeleteFunc(slices.Clone(data.Earlier), isTooOld)
@@ -100,17 +100,17 @@ func withOwnHours(base calendar.Data, own []calendar.Sessions) (calendar.Data, e
 // hoursChange returns the change by which the office hours of a calendar apply from the first day that has not begun
 // when it takes effect. That is on, the date for which it is scheduled, even if it is recorded some time after
 // midnight. If on is 0, the calendar takes effect now.
-func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) register.HoursChange {
+func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) configlog.HoursChange {
 	if on != 0 {
-		return register.HoursChange{From: on}
+		return configlog.HoursChange{From: on}
 	}
-	return register.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1} // at midnight, the new day has not begun
+	return configlog.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1} // at midnight, the new day has not begun
 }
 
 // keepEarlierHours returns a calendar as a register is to record it: with the hours that the register gives the days
 // before the change. Each register of a lineage has a past of its own. The error is ErrInvalid.
 func keepEarlierHours(
-	state *register.State, cal *calendar.Calendar, change register.HoursChange,
+	state *configlog.State, cal *calendar.Calendar, change configlog.HoursChange,
 ) (*calendar.Calendar, error) {
 	dated, err := change.Apply(state.LatestCalendar(), cal)
 	if err != nil {
@@ -121,7 +121,7 @@ func keepEarlierHours(
 
 // calendarFor returns the calendar that the file puts in force in a register, if it is recorded now, and its
 // description.
-func (f *checkedFile) calendarFor(state *register.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
+func (f *checkedFile) calendarFor(state *configlog.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
 	cal, kept, err := f.withOwnPast(state, now)
 	if err != nil {
 		return nil, kept, err
@@ -129,7 +129,7 @@ func (f *checkedFile) calendarFor(state *register.State, now time.Time) (*calend
 
 	change := hoursChange(f.calendar, cmp.Or(f.opts.On, f.opts.plannedFor), now)
 	if f.SessionsFrom != 0 && !f.opts.KeepsRules {
-		change = register.HoursChange{From: f.SessionsFrom, IsStated: true}
+		change = configlog.HoursChange{From: f.SessionsFrom, IsStated: true}
 	}
 	cal, err = keepEarlierHours(state, cal, change)
 	return cal, kept, err
@@ -157,13 +157,13 @@ type keptOverrides struct {
 }
 
 // overridesOf returns the description of the latest calendar in a register.
-func overridesOf(s *register.State) (kept keptOverrides, err error) {
+func overridesOf(s *configlog.State) (kept keptOverrides, err error) {
 	err = json.Unmarshal([]byte(s.LatestOverrides()), &kept)
 	return kept, errmap.Unreadable(err)
 }
 
 // counterWarnings tells the author of a file that the counter hours of its calendar are not working time.
-func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Faults {
+func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Diagnostics {
 	var days calendar.Weekdays
 	for _, session := range cal.Data().Counter {
 		if len(session.Hours) > 0 {
@@ -175,7 +175,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Fa
 	}
 
 	note := i18n.Rewordable("the hours on «%s» are counter hours: applicants see them, but they do not count towards time limits", days)
-	return source.Faults{file.Warning("sessions", note)}
+	return source.Diagnostics{file.Warning("sessions", note)}
 }
 
 // loadCalendar returns the calendar of a district file, and its description. The base calendar is the first of
@@ -236,7 +236,7 @@ func (svc *Service) findBaseCalendar(
 	// A new district has no register, and so no earlier calendar. checkFile has already read any other into the cache.
 	// A district's first file records a calendar, so the second test is a precaution: without a calendar, overridesOf
 	// would have nothing to decode.
-	if state := svc.Node.Registers.Cached(file.District); state != nil && state.LatestCalendar() != nil {
+	if state := svc.Node.ConfigLogs.Cached(file.District); state != nil && state.LatestCalendar() != nil {
 		earlier, err = overridesOf(state)
 		if err != nil {
 			return nil, false, err
@@ -290,7 +290,7 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 
 // overruledCalendar warns if a file names another calendar than the adopted one, which may be nil, or has beside it a
 // calendar with other content and the same or a later edition.
-func overruledCalendar(file source.DistrictFile, local source.Lookup, base *calendar.Data) (warnings source.Faults) {
+func overruledCalendar(file source.DistrictFile, local source.Lookup, base *calendar.Data) (warnings source.Diagnostics) {
 	if base == nil {
 		return nil
 	}

@@ -7,13 +7,13 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
 // withOwnPast returns the file's calendar for one register of its lineage, and its description. A continued district
 // keeps the days on which it had differed from its successor by the time of the merger, so that its cases neither lose
 // their storm nor gain that of another district.
-func (f *checkedFile) withOwnPast(state *register.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
+func (f *checkedFile) withOwnPast(state *configlog.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
 	if state.District == f.District {
 		return f.calendar, f.overrides, nil
 	}

@@ -6,9 +6,9 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -27,7 +27,7 @@ func RangeText(current calendar.Data, zone calendar.Zone) i18n.Text {
 
 // HasCases reports whether any case, even a closed one, counts on a district's calendar: in its lineage or, for a
 // province, in a member. A district that does not answer may be such a member.
-func (svc *Service) HasCases(ctx context.Context, district *register.State) (bool, error) {
+func (svc *Service) HasCases(ctx context.Context, district *configlog.State) (bool, error) {
 	org := district.Timeline.Latest()
 	logs := append([]string{district.District}, org.Continues()...)
 	if org.Wards() != nil {
@@ -45,7 +45,7 @@ func (svc *Service) HasCases(ctx context.Context, district *register.State) (boo
 			return false, err
 		}
 		for _, meta := range all {
-			if meta.Keeper() == district.District {
+			if meta.StandardOwner() == district.District {
 				logs = appendNew(logs, meta.District)
 			}
 		}
@@ -62,11 +62,11 @@ func ShorterFollowsText(scheduled calendar.Data) i18n.Text {
 }
 
 // rangeObjection says how a file's calendar would make a district lose days, now or later, or returns the zero Text.
-func (o *organisations) rangeObjection(file *checkedFile, district *register.State) (i18n.Text, error) {
+func (o *organisations) rangeObjection(file *checkedFile, district *configlog.State) (i18n.Text, error) {
 	next := file.calendar.Data()
 	current := district.LatestCalendar().Data()
 	if addsDays := IsShorter(current, next); addsDays && file.draft != nil {
-		for _, later := range district.Adoptions(register.BaseCalendar) {
+		for _, later := range district.Adoptions(configlog.BaseCalendar) {
 			isScheduled := later.From.After(file.draft.Now) && !later.HasEnded(file.draft.Now)
 			if isScheduled && IsShorter(*later.Calendar, next) {
 				return ShorterFollowsText(*later.Calendar), nil
@@ -88,7 +88,7 @@ func (o *organisations) rangeObjection(file *checkedFile, district *register.Sta
 // scheduled calendar would take away again. A file that yields keeps the base calendar in force.
 func (o *organisations) checkRange(file *checkedFile) error {
 	for _, district := range append([]string{file.District}, o.allContinued(file.File)...) {
-		state := o.register(district)
+		state := o.configLog(district)
 		if state == nil {
 			continue
 		}
@@ -118,7 +118,7 @@ func (o *organisations) checkRange(file *checkedFile) error {
 
 // keepBaseCalendar lays a file's own hours and days off over the base calendar of a register. If that base is no longer
 // available, or they do not fit it, the whole calendar stays as it is.
-func (svc *Service) keepBaseCalendar(file *checkedFile, state *register.State) (err error) {
+func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) (err error) {
 	file.calendar = state.LatestCalendar()
 	file.overrides, err = overridesOf(state)
 	if err != nil {
@@ -137,7 +137,7 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *register.State) (
 }
 
 // onBaseInForce returns the base calendar of a register with other overrides, or nil if it cannot be built.
-func (svc *Service) onBaseInForce(state *register.State, name string, overrides calendar.Overrides) *calendar.Calendar {
+func (svc *Service) onBaseInForce(state *configlog.State, name string, overrides calendar.Overrides) *calendar.Calendar {
 	base, _, err := svc.findBaseCalendar(&organisation.File{District: state.District, Calendar: name}, nil)
 	if err != nil {
 		return nil

@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/engine/errs"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
 func TestUnreadableOverridesAreDamageAndNotAnOutage(t *testing.T) {
-	_, err := overridesOf(new(register.State)) // its overrides are an empty text, which is not JSON
+	_, err := overridesOf(new(configlog.State)) // its overrides are an empty text, which is not JSON
 	if !errors.Is(err, errs.ErrCorrupt) {
 		t.Errorf("got %v, want an ErrCorrupt", err)
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -107,7 +107,7 @@ func delegates(
 // satisfy match.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
 	lineages, err := o.service.AllMetadata(o.ctx)
-	lineages = slices.DeleteFunc(lineages, func(lineage *register.Metadata) bool {
+	lineages = slices.DeleteFunc(lineages, func(lineage *configlog.Metadata) bool {
 		isOwn := slices.Contains(districts, lineage.District)
 		units := delegatedUnits(lineage.Overseers, districts)
 		return isOwn || len(units) == 0 || !match(units)
@@ -118,7 +118,7 @@ func (o *organisations) delegating(districts []string, match func(units map[stri
 // checkDelegation returns ErrDenied if a valid file changes the delegates of another lineage that its author does not
 // administer. by is as in [LoadOptions].
 func (o *organisations) checkDelegation(file *organisation.File, by string) error {
-	if by == register.CommandLine { // the operator administers every district
+	if by == configlog.CommandLine { // the operator administers every district
 		return nil
 	}
 	concerned, err := o.concernedBy(file)
@@ -149,7 +149,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 func (o *organisations) checkGrants(file *checkedFile) error {
 	// Only the operator can create an independent district, whichever of its officers is named as the author.
 	isFirstFile := file.before == nil && file.Membership == nil && len(file.Continues) == 0
-	if file.opts.By == register.CommandLine || isFirstFile || file.opts.isForecast {
+	if file.opts.By == configlog.CommandLine || isFirstFile || file.opts.isForecast {
 		return nil
 	}
 
@@ -215,7 +215,7 @@ func (o *organisations) grantsOf(file *organisation.File, lineage []string) (all
 func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	var timeline *organisation.Timeline // nil for a new district
 	if o.find(file.District) != nil {
-		state, err := o.service.Node.Registers.Get(o.ctx, file.District)
+		state, err := o.service.Node.ConfigLogs.Get(o.ctx, file.District)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}

@@ -8,20 +8,20 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
 // Difference returns the records that make a register agree with the standard of its keeper, or none if it is not
 // behind. They are ordinary records, each under the name of whoever changed the standard, and end with a
 // [register.Copy]. It reads no store.
-func Difference(keeper, district *register.State, now time.Time) ([]register.Record, error) {
-	if !district.IsBehind(keeper, now) {
+func Difference(standardOwner, district *configlog.State, now time.Time) ([]configlog.Record, error) {
+	if !district.IsBehind(standardOwner, now) {
 		return nil, nil
 	}
 
-	now = calendar.Later(now, calendar.Later(keeper.At, district.At)) // another node's clock may be ahead
-	diff := &difference{keeper: keeper, district: district, batch: district.NewBatch(), at: now}
+	now = calendar.Later(now, calendar.Later(standardOwner.At, district.At)) // another node's clock may be ahead
+	diff := &difference{standardOwner: standardOwner, district: district, batch: district.NewBatch(), at: now}
 	diff.copied = map[string]int{}
 	if err := diff.addCalendar(); err != nil {
 		return nil, err
@@ -34,12 +34,12 @@ func Difference(keeper, district *register.State, now time.Time) ([]register.Rec
 	for _, effective := range missed[:len(missed)-1] {
 		differs := diff.addVersions(effective)
 		if differs {
-			diff.addCopy(register.Copy{Effective: effective})
+			diff.addCopy(configlog.Copy{Effective: effective})
 			diff.at = diff.at.Add(calendar.Tick)
 		}
 	}
 
-	last := register.Copy{Next: next}
+	last := configlog.Copy{Next: next}
 	differs := diff.addVersions(now)
 	if differs {
 		last.Effective = missed[len(missed)-1]
@@ -51,27 +51,27 @@ func Difference(keeper, district *register.State, now time.Time) ([]register.Rec
 
 // difference is the state of one call of [Difference].
 type difference struct {
-	keeper, district *register.State
-	batch            *register.Batch
-	at               time.Time      // of the next record
-	copied           map[string]int // the versions in the batch, by procedure
-	err              error          // the first error of the batch
+	standardOwner, district *configlog.State
+	batch                   *configlog.Batch
+	at                      time.Time      // of the next record
+	copied                  map[string]int // the versions in the batch, by procedure
+	err                     error          // the first error of the batch
 }
 
 // add adds records by an author of the keeper's register.
-func (d *difference) add(by string, records ...register.Record) {
+func (d *difference) add(by string, records ...configlog.Record) {
 	// In another district's register, a plain id would name one of its own officers.
-	isKeepersOfficer := by != register.CommandLine && !strings.Contains(by, ":")
-	if isKeepersOfficer && d.keeper.District != d.district.District {
-		by = d.keeper.District + ":" + by
+	isStandardOwnersOfficer := by != configlog.CommandLine && !strings.Contains(by, ":")
+	if isStandardOwnersOfficer && d.standardOwner.District != d.district.District {
+		by = d.standardOwner.District + ":" + by
 	}
 	d.err = cmp.Or(d.err, d.batch.Add(by, d.at, records...))
 }
 
-func (d *difference) addCopy(body register.Copy) {
-	body.Mark = d.keeper.MarkFor(d.district.District)
-	by, _, _ := d.keeper.StandardAuthors()
-	d.add(by, register.Evidence(register.CopyKind, d.keeper.District, body))
+func (d *difference) addCopy(body configlog.Copy) {
+	body.Mark = d.standardOwner.MarkFor(d.district.District)
+	by, _, _ := d.standardOwner.StandardAuthors()
+	d.add(by, configlog.Evidence(configlog.CopyKind, d.standardOwner.District, body))
 }
 
 // missedChanges returns when adoptions have started or ended since the last copy, and when one does so next. If there
@@ -84,7 +84,7 @@ func (d *difference) missedChanges() (missed []time.Time, next time.Time) {
 		missed = append(missed, since)
 	}
 
-	for _, instant := range d.keeper.StartsAndEnds(since) {
+	for _, instant := range d.standardOwner.StartsAndEnds(since) {
 		if instant.After(d.at) {
 			next = instant
 			break
@@ -116,15 +116,15 @@ func (d *difference) addCalendar() error {
 	isMember := d.district.Timeline.Latest().Membership() != nil
 	owner := d.district // of the hours and days off that are laid over an adopted calendar
 	if isMember {
-		owner = d.keeper
+		owner = d.standardOwner
 	}
 
-	adoption := d.keeper.AdoptionFor(d.district, register.BaseCalendar, d.at)
+	adoption := d.standardOwner.AdoptionFor(d.district, configlog.BaseCalendar, d.at)
 	cal, kept, err := standardCalendar(owner, adoption)
 	if err != nil {
 		return err
 	}
-	_, _, by := d.keeper.StandardAuthors()
+	_, _, by := d.standardOwner.StandardAuthors()
 	if cal.Version() != owner.LatestCalendar().Version() {
 		by = adoption.By
 	}
@@ -151,7 +151,7 @@ func (d *difference) addMembership() {
 	if org.Membership() == nil {
 		return
 	}
-	next := organisation.NewMembership(d.keeper.District, d.keeper.Timeline.Latest(), org.IsDepartment())
+	next := organisation.NewMembership(d.standardOwner.District, d.standardOwner.Timeline.Latest(), org.IsDepartment())
 	if jsonOf(next) == jsonOf(org.Membership()) {
 		return
 	}
@@ -161,19 +161,19 @@ func (d *difference) addMembership() {
 	d.followMissedUnits(file)
 	file.Follow(next)
 
-	_, by, _ := d.keeper.StandardAuthors()
+	_, by, _ := d.standardOwner.StandardAuthors()
 	for _, fact := range organisation.Diff(before, file.Facts()) {
-		d.add(by, register.Record{Kind: string(fact.Kind), Key: fact.Key, Body: fact.Body})
+		d.add(by, configlog.Record{Kind: string(fact.Kind), Key: fact.Key, Body: fact.Body})
 	}
 }
 
 // followMissedUnits takes a member's file through the standards since its last copy, because the latest need not name
 // the units that an earlier one has dissolved.
 func (d *difference) followMissedUnits(file *organisation.File) {
-	timeline := d.keeper.Timeline
+	timeline := d.standardOwner.Timeline
 	for at := timeline.NextChange(d.district.Copy().At); !at.IsZero(); at = timeline.NextChange(at.Add(calendar.Tick)) {
 		if then := timeline.At(at.Add(calendar.Tick)); then.Wards() != nil {
-			file.Follow(organisation.NewMembership(d.keeper.District, then, file.Membership.IsDepartment))
+			file.Follow(organisation.NewMembership(d.standardOwner.District, then, file.Membership.IsDepartment))
 		}
 	}
 }
@@ -181,28 +181,28 @@ func (d *difference) followMissedUnits(file *organisation.File) {
 // addVersions adds the versions that the standard gives the district at an instant, and reports whether any differs.
 func (d *difference) addVersions(effective time.Time) (differs bool) {
 	org := d.district.Timeline.Latest()
-	for _, name := range slices.Concat(d.keeper.Adopted(), org.Procedures()) {
+	for _, name := range slices.Concat(d.standardOwner.Adopted(), org.Procedures()) {
 		running, isCopied := d.copied[name]
 		if !isCopied {
 			running = org.Version(name)
 		}
-		version := d.keeper.VersionFor(d.district, name, effective)
+		version := d.standardOwner.VersionFor(d.district, name, effective)
 		// A new member need not go back to the time before a procedure's first adoption.
 		isBeforeAdoption := version == 0 && !isCopied && effective.Before(d.district.Copy().At)
 		if version == running || isBeforeAdoption {
 			continue
 		}
 
-		record := register.Record{Kind: string(organisation.ProcedureFact), Key: name}
+		record := configlog.Record{Kind: string(organisation.ProcedureFact), Key: name}
 		if version != 0 { // a fact without a body removes the procedure
 			record.Body = strconv.Itoa(version)
 		}
-		by := d.keeper.AdoptionFor(d.district, name, effective).By
+		by := d.standardOwner.AdoptionFor(d.district, name, effective).By
 		if version < running {
 			by = cmp.Or(d.lastAdoption(name, running).EndedBy, by)
 		}
 
-		d.add(cmp.Or(by, register.CommandLine), record) // a restore of the keeper may have lost the adoption
+		d.add(cmp.Or(by, configlog.CommandLine), record) // a restore of the keeper may have lost the adoption
 		d.copied[name] = version
 		differs = true
 	}
@@ -210,8 +210,8 @@ func (d *difference) addVersions(effective time.Time) (differs bool) {
 }
 
 // lastAdoption returns the adoption of a version that covers the district for longest, or the zero Adoption.
-func (d *difference) lastAdoption(procedure string, version int) (last register.Adoption) {
-	for _, a := range d.keeper.Adoptions(procedure) {
+func (d *difference) lastAdoption(procedure string, version int) (last configlog.Adoption) {
+	for _, a := range d.standardOwner.Adoptions(procedure) {
 		if a.Version != version || !a.Covers(d.district) {
 			continue
 		}
@@ -227,9 +227,9 @@ func (d *difference) lastAdoption(procedure string, version int) (last register.
 
 // addWithdrawals says which versions have been withdrawn as faulty, or adopted again.
 func (d *difference) addWithdrawals(now time.Time) {
-	for _, name := range d.keeper.Adopted() {
+	for _, name := range d.standardOwner.Adopted() {
 		var seen []int
-		for _, adoption := range d.keeper.Adoptions(name) {
+		for _, adoption := range d.standardOwner.Adoptions(name) {
 			if slices.Contains(seen, adoption.Version) || !adoption.Covers(d.district) {
 				continue
 			}
@@ -239,8 +239,8 @@ func (d *difference) addWithdrawals(now time.Time) {
 			isFaulty := last.IsFaulty && last.HasEnded(now)
 			if isFaulty != d.district.IsFaulty(name, last.Version) {
 				key := name + "@" + strconv.Itoa(last.Version)
-				body := register.Withdrawal{Procedure: name, Version: last.Version, IsLifted: !isFaulty}
-				d.add(cmp.Or(last.EndedBy, last.By), register.Evidence(register.WithdrawalKind, key, body))
+				body := configlog.Withdrawal{Procedure: name, Version: last.Version, IsLifted: !isFaulty}
+				d.add(cmp.Or(last.EndedBy, last.By), configlog.Evidence(configlog.WithdrawalKind, key, body))
 			}
 		}
 	}

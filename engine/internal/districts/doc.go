@@ -32,7 +32,7 @@
 //   - To preview any change, make it in a rehearsal, and ask [Rehearsed] for its effects (effect.go).
 //   - To change a standard, edit a [Draft] and call [Service.Commit]. [Service.Reconcile] then appends the
 //     [Difference] to each register that follows it.
-//   - To add other records to a register, use [Service.AppendToRegister] or [Service.AppendEvidence].
+//   - To add other records to a register, use [Service.AppendToConfigLog] or [Service.AppendEvidence].
 //
 // # Errors
 //

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -23,7 +23,7 @@ import (
 //
 // The digest covers the register's salted commitments in place of the officers' names, so that it cannot reveal a name
 // that is erased later.
-func fileBase(file *organisation.File, names register.Names) string {
+func fileBase(file *organisation.File, names configlog.Names) string {
 	content := []any{file.District, file.Title, file.Calendar, file.Overrides(), file.Facts(), names}
 	sum := sha256.Sum256([]byte(jsonOf(content)))
 	return hex.EncodeToString(sum[:16])
@@ -67,7 +67,7 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 // A file that is being scheduled is refused instead, because its text is stored and would remove the days on its date.
 func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	isExport := file.Base != "" && !file.opts.IgnoresBase
-	state := o.register(file.District)
+	state := o.configLog(file.District)
 	if isExport || file.opts.isMerged || state == nil {
 		return nil
 	}

@@ -26,7 +26,7 @@ func (svc *Service) Lineages(ctx context.Context) ([]string, error) {
 func (svc *Service) LineagesAmong(ctx context.Context, districts []string) ([]string, error) {
 	var failures error
 	isContinued := func(name string) bool {
-		state, err := svc.Node.Registers.Get(ctx, name)
+		state, err := svc.Node.ConfigLogs.Get(ctx, name)
 		if errors.Is(err, directory.ErrNoDistrict) {
 			return false
 		}
@@ -52,7 +52,7 @@ func (svc *Service) Logs(ctx context.Context, district string) ([]string, error)
 		return svc.ExistingDistricts(ctx, NamesOf(all)), errmap.Wrap(err)
 	}
 
-	state, err := svc.Node.Registers.Recent(ctx, district)
+	state, err := svc.Node.ConfigLogs.Recent(ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) {
 		return svc.logsOfUnknown(ctx, district)
 	}
@@ -85,7 +85,7 @@ func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) [
 		return districts
 	}
 	return slices.DeleteFunc(districts, func(name string) bool {
-		_, err := svc.Node.Registers.Get(ctx, name)
+		_, err := svc.Node.ConfigLogs.Get(ctx, name)
 		return errors.Is(err, directory.ErrNoDistrict)
 	})
 }
@@ -93,7 +93,7 @@ func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) [
 // ContinuedBy returns the district that has taken over a district's cases. It returns "" if there is none, or if
 // the register cannot be read.
 func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
-	state, err := svc.Node.Registers.Get(ctx, district)
+	state, err := svc.Node.ConfigLogs.Get(ctx, district)
 	if err != nil {
 		return ""
 	}
@@ -103,7 +103,7 @@ func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
 // LineageLogs returns the logs of the lineage to which a district now belongs.
 func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string, error) {
 	// If the register cannot be read, Logs reads it again and deals with the error.
-	if state, err := svc.Node.Registers.Recent(ctx, district); err == nil {
+	if state, err := svc.Node.ConfigLogs.Recent(ctx, district); err == nil {
 		district = cmp.Or(state.Timeline.Latest().ContinuedBy(), district)
 	}
 	return svc.Logs(ctx, district)
@@ -112,7 +112,7 @@ func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string,
 // LogOfCase returns the district whose log holds a case, among a district and those that it continues. If none of them
 // has the case, it returns district.
 func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID) (string, error) {
-	state, err := svc.Node.Registers.Get(ctx, district)
+	state, err := svc.Node.ConfigLogs.Get(ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) { // left for the caller to report when it reads the district or the case
 		return district, nil
 	}
@@ -145,7 +145,7 @@ func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID
 // that continues it, or else the district itself. Officers have the same id in both. An unknown district is an
 // ErrNotFound.
 func (svc *Service) LineageOf(ctx context.Context, district string) (string, *organisation.View, error) {
-	state, err := svc.Register(ctx, district)
+	state, err := svc.ConfigLog(ctx, district)
 	if err != nil {
 		return "", nil, err
 	}
@@ -154,7 +154,7 @@ func (svc *Service) LineageOf(ctx context.Context, district string) (string, *or
 		return district, state.Timeline.Latest(), nil
 	}
 
-	state, err = svc.Register(ctx, successor)
+	state, err = svc.ConfigLog(ctx, successor)
 	if err != nil {
 		return "", nil, err
 	}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -38,7 +38,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	if err != nil {
 		return err
 	}
-	if by == register.CommandLine { // the operator administers every district
+	if by == configlog.CommandLine { // the operator administers every district
 		return nil
 	}
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -15,7 +15,7 @@ import (
 // author does not administer the province. Every form and command that changes a member loads a file, and a scheduled
 // file is checked again on its date, so this is the only such check.
 func (o *organisations) checkMemberRights(file *checkedFile) error {
-	if file.opts.By == register.CommandLine || file.opts.isForecast {
+	if file.opts.By == configlog.CommandLine || file.opts.isForecast {
 		return nil
 	}
 
@@ -53,7 +53,7 @@ func (o *organisations) provincesConcerned(file *organisation.File) (provinces [
 
 // changeBeyondStaff returns a key that a file changes besides the units and leave of a member, or "" if there is none.
 func (o *organisations) changeBeyondStaff(file *checkedFile) (key string, err error) {
-	state := o.register(file.District)
+	state := o.configLog(file.District)
 	if state == nil {
 		return "district", nil
 	}
@@ -86,7 +86,7 @@ var keysOfFacts = map[organisation.Kind]string{
 }
 
 // changeBeyondFacts returns a key with which a file changes the title or the calendar in a register, or "".
-func changeBeyondFacts(file *organisation.File, state *register.State) (key string, err error) {
+func changeBeyondFacts(file *organisation.File, state *configlog.State) (key string, err error) {
 	kept, err := overridesOf(state)
 	if err != nil {
 		return "", err

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -16,7 +16,7 @@ import (
 // ListMetadata returns the metadata of those districts that exist at the service's time, in the same order. For a time
 // in the past, it reads the registers that have changed since then. For the present, an error comes with the metadata
 // that could be read.
-func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
+func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	if svc.Present == nil {
 		all, err := svc.Node.Districts.ListMetadata(ctx, districts)
 		return all, errmap.Wrap(err)
@@ -41,7 +41,7 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 			continue
 		}
 		if hasChanged := !meta.ChangedAt.Before(then); hasChanged {
-			state, err := svc.Node.Registers.Peek(ctx, meta.District)
+			state, err := svc.Node.ConfigLogs.Peek(ctx, meta.District)
 			if err != nil {
 				return nil, errmap.Wrap(err)
 			}
@@ -53,13 +53,13 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 }
 
 // LineageMetadata is [Service.ListMetadata] without the districts that another district continues.
-func (svc *Service) LineageMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
+func (svc *Service) LineageMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	all, err := svc.ListMetadata(ctx, districts)
-	return slices.DeleteFunc(all, func(meta *register.Metadata) bool { return meta.ContinuedBy != "" }), err
+	return slices.DeleteFunc(all, func(meta *configlog.Metadata) bool { return meta.ContinuedBy != "" }), err
 }
 
 // AllMetadata returns the metadata of all lineages, sorted by id. It fails if any district cannot be read.
-func (svc *Service) AllMetadata(ctx context.Context) ([]*register.Metadata, error) {
+func (svc *Service) AllMetadata(ctx context.Context) ([]*configlog.Metadata, error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -68,7 +68,7 @@ func (svc *Service) AllMetadata(ctx context.Context) ([]*register.Metadata, erro
 }
 
 // ReachableMetadata is [Service.AllMetadata], except that it omits the districts that do not answer.
-func (svc *Service) ReachableMetadata(ctx context.Context) ([]*register.Metadata, error) {
+func (svc *Service) ReachableMetadata(ctx context.Context) ([]*configlog.Metadata, error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
@@ -98,13 +98,13 @@ func (svc *Service) LogsWithCode(
 		if err != nil {
 			return nil, err
 		}
-		lacksCode := func(meta *register.Metadata) bool { return !slices.ContainsFunc(meta.Codes, fits) }
+		lacksCode := func(meta *configlog.Metadata) bool { return !slices.ContainsFunc(meta.Codes, fits) }
 		return DistrictsOf(slices.DeleteFunc(all, lacksCode)), nil
 	}
 }
 
 // DistrictsOf returns the ids of the districts that the metadata describes, in the same order.
-func DistrictsOf(metadata []*register.Metadata) []string {
+func DistrictsOf(metadata []*configlog.Metadata) []string {
 	names := make([]string, len(metadata))
 	for i, meta := range metadata {
 		names[i] = meta.District
@@ -114,6 +114,6 @@ func DistrictsOf(metadata []*register.Metadata) []string {
 
 // TitledDistrict is the metadata of a district, with its title in one language.
 type TitledDistrict struct {
-	*register.Metadata
+	*configlog.Metadata
 	Title string
 }

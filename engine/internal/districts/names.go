@@ -13,11 +13,11 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/plugin"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/notification/outbound"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
@@ -47,10 +47,10 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 	fresh := &cachedNames{readAt: now, Names: presenter.Names{
 		District:  cmp.Or(title, i18n.Verbatim(district)),
 		Officers:  map[string]organisation.Person{},
-		Histories: map[string]register.NameHistory{},
+		Histories: map[string]configlog.NameHistory{},
 	}}
 	for _, item := range items {
-		name, err := kv.Decode[register.Name](item)
+		name, err := kv.Decode[configlog.Name](item)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
@@ -62,30 +62,30 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 	return &fresh.Names, nil
 }
 
-// AppendWithNames is [Service.AppendToRegister] that also sets the names of the officers in people, by id. The
+// AppendWithNames is [Service.AppendToConfigLog] that also sets the names of the officers in people, by id. The
 // zero Person erases a name. The register gets the commitments to the names first. If storing the names then fails,
 // an audit reports them until the call is repeated.
 func (svc *Service) AppendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
-	changes func(*register.State, time.Time) ([]register.Record, error),
-) (registerUpdate, error) {
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
+) (configLogUpdate, error) {
 	return svc.appendWithNames(ctx, district, people, by, changes, *svc.config.Hooks)
 }
 
 // appendWithNames is [Service.AppendWithNames] that asks only the given hooks for further items.
 func (svc *Service) appendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
-	changes func(*register.State, time.Time) ([]register.Record, error), hooks plugin.List,
-) (registerUpdate, error) {
+	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List,
+) (configLogUpdate, error) {
 	// Each attempt replaces these, so they end up as the items that match the recorded commitments.
 	var nameItems, hookItems []store.Item
-	changesWithNames := func(state *register.State, now time.Time) ([]register.Record, error) {
+	changesWithNames := func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
 		records, err := changes(state, now)
 		if err != nil {
 			return nil, err
 		}
 
-		var commitments register.Names
+		var commitments configlog.Names
 		commitments, nameItems, err = svc.nameChanges(ctx, state, people)
 		if err != nil {
 			return nil, err
@@ -97,9 +97,9 @@ func (svc *Service) appendWithNames(
 		return state.WithNames(records, commitments, by, now)
 	}
 
-	update, err := svc.AppendToRegister(ctx, district, changesWithNames)
+	update, err := svc.AppendToConfigLog(ctx, district, changesWithNames)
 	if err != nil {
-		return registerUpdate{}, err
+		return configLogUpdate{}, err
 	}
 
 	// The hooks' items, such as security alerts, are stored with the names. The plugins are woken after that write.
@@ -107,15 +107,15 @@ func (svc *Service) appendWithNames(
 		defer hooks.Wake(district)
 	}
 	if err := svc.putNames(ctx, district, append(nameItems, hookItems...)); err != nil {
-		return registerUpdate{}, err
+		return configLogUpdate{}, err
 	}
 	return update, nil
 }
 
-// ForgetOfficer erases an officer's names, login and other personal values in a district, in the districts that it
+// EraseOfficer erases an officer's names, login and other personal values in a district, in the districts that it
 // continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
 // no name is stored, and no plan or alert had anything to erase.
-func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by string) error {
+func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by string) error {
 	// An id that no store accepts as the name of an item cannot have a stored name. CheckItems accepts an empty name,
 	// but no officer has that id.
 	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
@@ -127,11 +127,11 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 	if err != nil {
 		return err
 	}
-	if err := svc.config.Hooks.Forgetting(ctx, district, officer, by); err != nil {
+	if err := svc.config.Hooks.BeforeEraseOfficer(ctx, district, officer, by); err != nil {
 		return err
 	}
 
-	erased, err := kv.ForgetOfficer(ctx, svc.Store, logs, officer, map[kv.Table]kv.Eraser{
+	erased, err := kv.EraseOfficer(ctx, svc.Store, logs, officer, map[kv.Table]kv.Eraser{
 		kv.Plan:  func() (bool, error) { return svc.forgetInPlans(ctx, district, logs, officer, by) },
 		kv.Alert: func() (bool, error) { return svc.forgetAlerts(ctx, logs, officer) },
 	})
@@ -142,7 +142,7 @@ func (svc *Service) ForgetOfficer(ctx context.Context, district, officer, by str
 	// The names go last, because the erasers above need them if an interrupted erasure is repeated. No hooks are
 	// passed, because the plugins have been told of the erasure above.
 	nameless := map[string]organisation.Person{officer: {}}
-	nothingElse := func(*register.State, time.Time) ([]register.Record, error) { return nil, nil }
+	nothingElse := func(*configlog.State, time.Time) ([]configlog.Record, error) { return nil, nil }
 	for _, log := range logs {
 		if _, err := svc.appendWithNames(ctx, log, nameless, by, nothingElse, nil); err != nil {
 			return err
@@ -185,19 +185,19 @@ type cachedNames struct {
 
 // nameChanges returns the commitments to record and the items to write, so that officers have the names in people.
 func (svc *Service) nameChanges(
-	ctx context.Context, state *register.State, people map[string]organisation.Person,
-) (commitments register.Names, items []store.Item, err error) {
+	ctx context.Context, state *configlog.State, people map[string]organisation.Person,
+) (commitments configlog.Names, items []store.Item, err error) {
 	storedItems, err := kv.Name.Items(ctx, svc.Store, state.District)
 	if err != nil {
 		return nil, nil, err
 	}
 	stored := kv.Values(storedItems)
 
-	commitments = register.Names{}
+	commitments = configlog.Names{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		person := people[id]
 		recorded := state.Names()[id]
-		var old register.Name
+		var old configlog.Name
 		_ = json.Unmarshal(stored[id], &old) // a name that cannot be read is replaced
 
 		var item store.Item
@@ -210,7 +210,7 @@ func (svc *Service) nameChanges(
 		case old.Person == person && old.Commitment() == recorded: // the name is stored and recorded already
 			continue
 		default: // the name is new or has changed, or the stored one does not match the register
-			name := register.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}
+			name := configlog.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}
 			if _, err := io.ReadFull(svc.config.Random, name.Salt); err != nil {
 				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
 			}

@@ -52,9 +52,9 @@ func InLoadOrder(files []ParsedFile, load func(file ParsedFile, alongside []stri
 			return err
 		}
 
-		isFinal := func(f source.Fault) bool { return !f.Warning && f.Code != "C03" }
-		if len(left) == len(waiting) || slices.ContainsFunc(refusals.faults, isFinal) {
-			all := refusals.faults.Err()
+		isFinal := func(f source.Diagnostic) bool { return !f.Warning && f.Code != "C03" }
+		if len(left) == len(waiting) || slices.ContainsFunc(refusals.diagnostics, isFinal) {
+			all := refusals.diagnostics.Err()
 			return &errs.Error{Kind: refusals.kind, Message: i18n.ErrorText(all), Err: all}
 		}
 		waiting = left
@@ -63,16 +63,16 @@ func InLoadOrder(files []ParsedFile, load func(file ParsedFile, alongside []stri
 
 // refusedFiles says why some files were refused. kind is that of the first error.
 type refusedFiles struct {
-	kind   error
-	faults source.Faults
+	kind        error
+	diagnostics source.Diagnostics
 }
 
 func (r *refusedFiles) add(file string, kind, err error) {
 	r.kind = cmp.Or(r.kind, kind)
-	if faulty, hasFaults := errors.AsType[*source.Error](err); hasFaults {
-		r.faults = append(r.faults, faulty.Faults...)
+	if faulty, hasDiagnostics := errors.AsType[*source.Error](err); hasDiagnostics {
+		r.diagnostics = append(r.diagnostics, faulty.Diagnostics...)
 	} else {
-		r.faults = append(r.faults, source.Fault{File: file, Message: i18n.ErrorText(err)})
+		r.diagnostics = append(r.diagnostics, source.Diagnostic{File: file, Message: i18n.ErrorText(err)})
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -23,16 +23,16 @@ type organisations struct {
 
 // find returns the current organisation of a district, or nil if the district is unknown or cannot be read.
 func (o *organisations) find(district string) *organisation.View {
-	state := o.register(district)
+	state := o.configLog(district)
 	if state == nil {
 		return nil
 	}
 	return state.Timeline.Latest()
 }
 
-// register returns the current register of a district, or nil if the district is unknown or cannot be read.
-func (o *organisations) register(district string) *register.State {
-	state, err := o.service.Node.Registers.Refresh(o.ctx, district)
+// configLog returns the current register of a district, or nil if the district is unknown or cannot be read.
+func (o *organisations) configLog(district string) *configlog.State {
+	state, err := o.service.Node.ConfigLogs.Refresh(o.ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) {
 		return nil
 	}

@@ -10,10 +10,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -126,7 +126,7 @@ func (s *planSchedule) recheck() {
 }
 
 // Date returns the date on which a stored plan takes effect.
-func (p *Plan) Date() calendar.Date { return register.PlanDate(p.ID) }
+func (p *Plan) Date() calendar.Date { return configlog.PlanDate(p.ID) }
 
 // DropPlan removes a plan that [Service.Plans] has returned. The register records by as the author of the removal.
 func (svc *Service) DropPlan(ctx context.Context, p *Plan, by string) error {

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -83,7 +83,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 // rehearseFile records a file in memory, whatever its date.
 func (svc *Service) rehearseFile(ctx context.Context, file source.File, opts LoadOptions) (*Rehearsed, error) {
 	opts.OnMember = nil
-	return svc.config.Above.Rehearse(ctx, func(stage *Service) error {
+	return svc.config.Callbacks.Rehearse(ctx, func(stage *Service) error {
 		checked, err := stage.checkFile(ctx, file, opts)
 		if err != nil {
 			return err
@@ -145,7 +145,7 @@ func (svc *Service) addBase(ctx context.Context, plan *Plan, checkedAt int64) (*
 	if err != nil {
 		return nil, err
 	}
-	state, err := svc.Node.Registers.Get(ctx, plan.District)
+	state, err := svc.Node.ConfigLogs.Get(ctx, plan.District)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -159,7 +159,7 @@ func (svc *Service) addBase(ctx context.Context, plan *Plan, checkedAt int64) (*
 
 // dropUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
 // Otherwise the plan would, on its date, undo any later edition.
-func (svc *Service) dropUnchangedCalendar(plan *Plan, state *register.State) error {
+func (svc *Service) dropUnchangedCalendar(plan *Plan, state *configlog.State) error {
 	kept, err := overridesOf(state)
 	if err != nil {
 		return err
@@ -181,7 +181,7 @@ func (svc *Service) dropUnchangedCalendar(plan *Plan, state *register.State) err
 // addRights sets a plan's Author, and its Rights to those districts of its file that the author administers. There
 // may be none, because the operator can name any officer as the author.
 func (svc *Service) addRights(ctx context.Context, plan *Plan) error {
-	if plan.By == register.CommandLine {
+	if plan.By == configlog.CommandLine {
 		return nil
 	}
 
@@ -218,7 +218,7 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 	// A merge has no revision. It gets that of the scheduled file unless the district has reached it meanwhile,
 	// because a lower revision would be refused, whereas a file without one is not.
 	revision := source.District(plan.Name, plan.File).Revision
-	state, err := svc.Node.Registers.Get(ctx, plan.District)
+	state, err := svc.Node.ConfigLogs.Get(ctx, plan.District)
 	if err != nil {
 		return nil, nil, errmap.Wrap(err)
 	}
@@ -279,15 +279,15 @@ func (svc *Service) discard(ctx context.Context, p *Plan) error {
 func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []i18n.Text) error {
 	// A file that was discarded before its date can be scheduled again under the same id. So a record from before the
 	// date does not count, as it may be about that earlier plan.
-	isThisOmission := func(rec register.Record) bool {
-		return rec.Kind == register.OmissionKind && rec.Key == plan.ID && !rec.At.Before(plan.At)
+	isThisOmission := func(rec configlog.Record) bool {
+		return rec.Kind == configlog.OmissionKind && rec.Key == plan.ID && !rec.At.Before(plan.At)
 	}
 
-	return svc.AppendEvidence(ctx, plan.District, plan.By, func(state *register.State) ([]register.Record, error) {
+	return svc.AppendEvidence(ctx, plan.District, plan.By, func(state *configlog.State) ([]configlog.Record, error) {
 		if state.Position == 0 { // a record would create the district
 			return nil, nil
 		}
-		records, err := svc.Node.Registers.Records(ctx, plan.District, 0)
+		records, err := svc.Node.ConfigLogs.Records(ctx, plan.District, 0)
 		if err != nil {
 			return nil, err
 		}
@@ -295,8 +295,8 @@ func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []
 			return nil, nil
 		}
 
-		omission := register.Omission{On: plan.Date(), Conflicts: conflicts}
-		return []register.Record{register.Evidence(register.OmissionKind, plan.ID, omission)}, nil
+		omission := configlog.Omission{On: plan.Date(), Conflicts: conflicts}
+		return []configlog.Record{configlog.Evidence(configlog.OmissionKind, plan.ID, omission)}, nil
 	})
 }
 
@@ -309,7 +309,7 @@ func (p *Plan) lapsedText() i18n.Text {
 // to the time until, and all those of the districts that it continues. The former are overdue, and the latter are for
 // districts that were merged. Neither must take effect unexpectedly at some later time.
 func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until time.Time) (dropped []Plan, err error) {
-	for _, update := range append([]registerUpdate{loaded.registerUpdate}, loaded.Continued...) {
+	for _, update := range append([]configLogUpdate{loaded.configLogUpdate}, loaded.Continued...) {
 		plans, err := svc.Plans(ctx, update.District)
 		if err != nil {
 			return nil, err
@@ -337,7 +337,7 @@ func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until ti
 
 // warnOfPlan adds a warning about a plan.
 func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
-	l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Fault: procedure.Fault{Warning: true}, Message: message})
+	l.Warnings = append(l.Warnings, source.Diagnostic{File: p.Name, Diagnostic: procedure.Diagnostic{Warning: true}, Message: message})
 }
 
 // plansFailedUntil returns now if a district's files that are due cannot be recorded, and otherwise zero. A real load
@@ -542,10 +542,10 @@ func (svc *Service) previewPlan(
 
 	// If an earlier change removes a unit, the register has yet to learn who succeeds it. Then only the file
 	// itself can be checked. state is nil for a district that so far has only scheduled files.
-	state := svc.Node.Registers.Cached(plan.District)
+	state := svc.Node.ConfigLogs.Cached(plan.District)
 	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
 	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {
-		if err := source.District(plan.Name, text).Faults().Err(); err != nil {
+		if err := source.District(plan.Name, text).Diagnostics().Err(); err != nil {
 			return nil, nil, errmap.WrapFileError(err)
 		}
 		return after, conflicts, nil

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -41,7 +41,7 @@ func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (
 		return Post{}, err
 	}
 	if lineage != home {
-		return DelegatedPost(officer, home, org, register.Overseers(lineageOrg)), nil
+		return DelegatedPost(officer, home, org, configlog.Overseers(lineageOrg)), nil
 	}
 	return homePost(org, officer), nil
 }

@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
 // VersionToMigrateTo returns the version that an open case must take in order to count from a receipt, or nil if it
 // keeps its own. It does not return to a version from which it was migrated, and it stays confidential.
 func (svc *Service) VersionToMigrateTo(
-	ctx context.Context, state *register.State, c *casefile.Case, receipt time.Time,
+	ctx context.Context, state *configlog.State, c *casefile.Case, receipt time.Time,
 ) (*procedure.Machine, error) {
 	target, err := svc.Node.Machines.VersionAt(ctx, state, c.Procedure, receipt)
 	if err != nil {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -32,7 +32,7 @@ func (svc *Service) Reconcile(ctx context.Context, district string) error {
 	}
 
 	for _, log := range logs {
-		update, err := svc.AppendToRegister(ctx, log, svc.differences(ctx))
+		update, err := svc.AppendToConfigLog(ctx, log, svc.differences(ctx))
 		if err != nil {
 			return err
 		}
@@ -40,7 +40,7 @@ func (svc *Service) Reconcile(ctx context.Context, district string) error {
 			continue
 		}
 
-		loaded := Loaded{registerUpdate: update}
+		loaded := Loaded{configLogUpdate: update}
 		if err := svc.correctCases(ctx, &loaded); err != nil {
 			return err
 		}
@@ -49,31 +49,31 @@ func (svc *Service) Reconcile(ctx context.Context, district string) error {
 }
 
 // differences returns a function that gives the [Difference] between a register and its current standard.
-func (svc *Service) differences(ctx context.Context) func(*register.State, time.Time) ([]register.Record, error) {
-	return func(state *register.State, now time.Time) ([]register.Record, error) {
+func (svc *Service) differences(ctx context.Context) func(*configlog.State, time.Time) ([]configlog.Record, error) {
+	return func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
 		// The keeper is read after the district, so a slow node cannot replace a copy with an older one.
-		keeper, err := svc.keeperOf(ctx, state, svc.Node.Registers.Refresh)
-		if keeper == nil {
+		standardOwner, err := svc.standardOwnerOf(ctx, state, svc.Node.ConfigLogs.Refresh)
+		if standardOwner == nil {
 			return nil, err
 		}
-		return Difference(keeper, state, now)
+		return Difference(standardOwner, state, now)
 	}
 }
 
-// keeperOf returns the register with a district's standard, and waits at most a second for it. It returns nil if the
+// standardOwnerOf returns the register with a district's standard, and waits at most a second for it. It returns nil if the
 // two are not in the same database, as after a move.
-func (svc *Service) keeperOf(
-	ctx context.Context, district *register.State, read directory.RegisterReader,
-) (*register.State, error) {
+func (svc *Service) standardOwnerOf(
+	ctx context.Context, district *configlog.State, read directory.ConfigLogReader,
+) (*configlog.State, error) {
 	if district.HasLeft() {
 		return nil, nil
 	}
-	if district.Keeper() == district.District {
+	if district.StandardOwner() == district.District {
 		return district, nil
 	}
 
-	readKeeper := func(ctx context.Context, names []string) (*register.State, error) { return read(ctx, names[0]) }
-	keeper, err := directory.Ask(ctx, svc.Node.Directory, district.Keeper(), readKeeper)
+	readStandardOwner := func(ctx context.Context, names []string) (*configlog.State, error) { return read(ctx, names[0]) }
+	standardOwner, err := directory.Ask(ctx, svc.Node.Directory, district.StandardOwner(), readStandardOwner)
 	if errors.Is(err, directory.ErrNoDistrict) {
 		return nil, nil
 	}
@@ -81,26 +81,26 @@ func (svc *Service) keeperOf(
 		return nil, err
 	}
 
-	if district.Timeline.Latest().Membership() != nil && keeper.Timeline.Latest().Wards() == nil {
+	if district.Timeline.Latest().Membership() != nil && standardOwner.Timeline.Latest().Wards() == nil {
 		return nil, nil // a district of this database merely has the id of the province
 	}
-	return keeper, nil
+	return standardOwner, nil
 }
 
 // CatchUp reconciles a district if it is behind, and returns the time from which a command sees the result. A district
 // that is not behind costs one read, that of its keeper. After a failure it works on with its copy; the background job
 // reports the cause.
 func (svc *Service) CatchUp(ctx context.Context, district string, now time.Time) time.Time {
-	read := svc.Node.Registers.Get
-	if cached := svc.Node.Registers.Cached(district); cached != nil && cached.Keeper() == district {
-		read = svc.Node.Registers.Recent
+	read := svc.Node.ConfigLogs.Get
+	if cached := svc.Node.ConfigLogs.Cached(district); cached != nil && cached.StandardOwner() == district {
+		read = svc.Node.ConfigLogs.Recent
 	}
 	state, err := read(ctx, district)
 	if err != nil {
 		return now
 	}
-	keeper, _ := svc.keeperOf(ctx, state, svc.Node.Registers.Recent)
-	if keeper == nil || !state.IsBehind(keeper, now) {
+	standardOwner, _ := svc.standardOwnerOf(ctx, state, svc.Node.ConfigLogs.Recent)
+	if standardOwner == nil || !state.IsBehind(standardOwner, now) {
 		return now
 	}
 
@@ -110,7 +110,7 @@ func (svc *Service) CatchUp(ctx context.Context, district string, now time.Time)
 		return now
 	}
 
-	state, err = svc.Node.Registers.Get(ctx, district)
+	state, err = svc.Node.ConfigLogs.Get(ctx, district)
 	if err != nil {
 		return now
 	}
@@ -158,7 +158,7 @@ func (svc *Service) reconcileAll(ctx context.Context, now time.Time) error {
 		}
 	})
 
-	svc.nextReconcile.Store(calendar.Sooner(next, now.Add(planPollInterval)).UnixMicro())
+	svc.nextReconcile.Store(calendar.Earliest(next, now.Add(planPollInterval)).UnixMicro())
 	return failures.Join()
 }
 
@@ -206,18 +206,18 @@ func (svc *Service) Behind(ctx context.Context, now time.Time) (behind []string,
 	}
 	all, _ := svc.ListMetadata(ctx, logs) // the work on cases reports a damaged register
 
-	byID := map[string]*register.Metadata{}
+	byID := map[string]*configlog.Metadata{}
 	for _, meta := range all {
 		byID[meta.District] = meta
 	}
 	for _, meta := range all {
-		keeper := byID[meta.Keeper()]
+		standardOwner := byID[meta.StandardOwner()]
 		switch {
-		case keeper == nil || meta.HasLeft:
-		case meta.IsBehind(keeper, now):
+		case standardOwner == nil || meta.HasLeft:
+		case meta.IsBehind(standardOwner, now):
 			behind = append(behind, meta.District)
 		default:
-			next = calendar.Sooner(next, meta.Copy.Next)
+			next = calendar.Earliest(next, meta.Copy.Next)
 		}
 	}
 	return behind, next, nil

@@ -38,7 +38,7 @@ var renamedRoles = []renamedRole{
 // followRenamedRoles lets a file that was written for the former roles run today's shipped procedures, as it must in a
 // new database. It returns a warning for each role that it replaces. known are all versions whose roles the file may
 // name.
-func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warnings source.Faults) {
+func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warnings source.Diagnostics) {
 	for _, renamed := range renamedRoles {
 		if !renamed.isNamedIn(file.File) {
 			continue

@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -18,10 +18,10 @@ import (
 // would answer for the leaver's work.
 func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	// The arrivals are the people of the file whom no district of the lineage lists now.
-	var lineage []*register.State
+	var lineage []*configlog.State
 	arrivals := file.People()
 	for _, district := range append(o.allContinued(file), file.District) {
-		state := o.register(district)
+		state := o.configLog(district)
 		if state == nil { // the file creates the district, or the read has failed and o.err is returned below
 			continue
 		}
@@ -63,7 +63,7 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 
 // lastNames returns the name and login that each district of a lineage has for an id. It leaves out those to which
 // the register does not commit.
-func (o *organisations) lastNames(lineage []*register.State, id string) ([]organisation.Person, error) {
+func (o *organisations) lastNames(lineage []*configlog.State, id string) ([]organisation.Person, error) {
 	var people []organisation.Person
 	for _, state := range lineage {
 		value, err := kv.Name.Bytes(o.ctx, o.service.Store, state.District, id)
@@ -71,7 +71,7 @@ func (o *organisations) lastNames(lineage []*register.State, id string) ([]organ
 			return nil, errmap.Wrap(err)
 		}
 
-		var name register.Name
+		var name configlog.Name
 		if err := json.Unmarshal(value, &name); err != nil {
 			continue // the name is missing or damaged
 		}
@@ -88,12 +88,12 @@ func isSamePerson(a, b organisation.Person) bool {
 	return a == b || sameName || sameLogin
 }
 
-func wasNamed(lineage []*register.State, id string) bool {
-	return slices.ContainsFunc(lineage, func(s *register.State) bool { return s.WasNamed(id) })
+func wasNamed(lineage []*configlog.State, id string) bool {
+	return slices.ContainsFunc(lineage, func(s *configlog.State) bool { return s.WasNamed(id) })
 }
 
 // freeID returns an id that resembles a retired one and is not in use.
-func freeID(lineage []*register.State, file *organisation.File, retired string) string {
+func freeID(lineage []*configlog.State, file *organisation.File, retired string) string {
 	for n := 2; ; n++ {
 		id := retired + strconv.Itoa(n)
 		if !file.HasOfficer(id) && !wasNamed(lineage, id) {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
@@ -22,7 +22,7 @@ type Override struct {
 	Day string
 	// Ending and Starting are the adoptions that were to be in force before that date and from that date. Either is
 	// zero if the procedure was not to run then.
-	Ending, Starting register.Adoption
+	Ending, Starting configlog.Adoption
 	// Version is the version that would run from that date instead.
 	Version int
 	// IsContinued reports that Version is not new to the district: it runs now, or is the version of Ending.
@@ -93,7 +93,7 @@ func (o Override) isSame(other Override) bool {
 }
 
 // laterChanges returns the instants after now at which any of adoptions starts or ends, in ascending order.
-func laterChanges(adoptions []register.Adoption, now time.Time) (instants []time.Time) {
+func laterChanges(adoptions []configlog.Adoption, now time.Time) (instants []time.Time) {
 	for _, adoption := range adoptions {
 		instants = append(instants, adoption.From, adoption.Until)
 	}
@@ -105,7 +105,7 @@ func laterChanges(adoptions []register.Adoption, now time.Time) (instants []time
 // ScheduledRepeal finds the first time after from at which a procedure stops running altogether, because its last
 // version is withdrawn. adoptions are those that cover one district. It returns the adoption that ends then, or the
 // zero Adoption if the procedure does not run at from or never stops.
-func ScheduledRepeal(adoptions []register.Adoption, from time.Time) register.Adoption {
+func ScheduledRepeal(adoptions []configlog.Adoption, from time.Time) configlog.Adoption {
 	last := Running(adoptions, from)
 	for last.Version != 0 && !last.Until.IsZero() {
 		next := Running(adoptions, last.Until)
@@ -114,11 +114,11 @@ func ScheduledRepeal(adoptions []register.Adoption, from time.Time) register.Ado
 		}
 		last = next
 	}
-	return register.Adoption{}
+	return configlog.Adoption{}
 }
 
 // Running returns the adoption with the highest version among those in force at an instant, or the zero Adoption.
-func Running(adoptions []register.Adoption, at time.Time) (highest register.Adoption) {
+func Running(adoptions []configlog.Adoption, at time.Time) (highest configlog.Adoption) {
 	for _, adoption := range adoptions {
 		if adoption.IsInForce(at) && adoption.Version > highest.Version {
 			highest = adoption
@@ -135,22 +135,22 @@ func InheritedRepealText(version catalogue.Published, until time.Time, zone cale
 
 // OverruledFiles describes the scheduled district files that name a new version of a procedure, and can no longer put
 // it in force because the draft adopts a higher one. after is the result of [Draft.Preview].
-func (d *Draft) OverruledFiles(after *register.State) (notes []i18n.Text) {
+func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
 	for _, plan := range d.filePlans {
 		check := func(listed organisation.Procedure, without, with int) {
 			if without < listed.Version && listed.Version < with {
 				notes = append(notes, i18n.T(
 					"a district file that is scheduled for %s names version %d of «%s», which will not start, because version %d has a higher number; if its changes are still wanted, schedule them as a new version",
-					d.Keeper.Zone().FormatDate(plan.Date()), listed.Version, listed.Name, with))
+					d.StandardOwner.Zone().FormatDate(plan.Date()), listed.Version, listed.Name, with))
 			}
 		}
 
 		file := source.District(plan.Name, plan.File).File
 		for _, own := range file.Procedures {
-			check(own, d.Keeper.VersionFor(d.Keeper, own.Name, plan.At), after.VersionFor(after, own.Name, plan.At))
+			check(own, d.StandardOwner.VersionFor(d.StandardOwner, own.Name, plan.At), after.VersionFor(after, own.Name, plan.At))
 		}
 		for _, common := range file.WardProcedures {
-			check(common, d.Keeper.CommonVersion(common.Name, plan.At), after.CommonVersion(common.Name, plan.At))
+			check(common, d.StandardOwner.CommonVersion(common.Name, plan.At), after.CommonVersion(common.Name, plan.At))
 		}
 	}
 	return notes

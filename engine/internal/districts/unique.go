@@ -10,8 +10,8 @@ import (
 
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 )
 
 // checkCodeAndTitle keeps a district from posing as another. It returns ErrDenied if a valid file takes an office code
@@ -71,7 +71,7 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 
 // hasHadCode reports whether the case numbers of a district may begin with a code. The codes are folded, because the
 // look-up of a receipt ignores case and punctuation.
-func hasHadCode(district *register.Metadata, code string) bool {
+func hasHadCode(district *configlog.Metadata, code string) bool {
 	return slices.ContainsFunc(district.Codes, func(own string) bool { return i18n.Fold(own) == i18n.Fold(code) })
 }
 

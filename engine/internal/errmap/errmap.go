@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -43,7 +43,7 @@ func Wrap(err error) error {
 		return err
 	case isUntrusted:
 		return errUntrustedClock(untrusted)
-	case errors.Is(err, register.ErrLeft): // a retry cannot help, so the user is sent to the district's new server
+	case errors.Is(err, configlog.ErrLeft): // a retry cannot help, so the user is sent to the district's new server
 		return errLeft(err)
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
@@ -121,7 +121,7 @@ func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 	return &errs.Error{
 		Kind:    errs.ErrUnavailable,
 		Noun:    errs.NounTime,
-		Message: times.Doubt(),
+		Message: times.Caveat(),
 		Hint:    i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
 		Err:     errors.New("a program confirms them with ConfirmClock of package admin"),
 	}

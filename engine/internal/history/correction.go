@@ -3,7 +3,7 @@ package history
 import (
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -12,8 +12,8 @@ import (
 
 // IsBacklogReceipt reports whether an entry dates the receipt of a case back to before the district adopted its
 // procedure. Nobody could have entered such a case sooner.
-func IsBacklogReceipt(e *casefile.Entry) bool {
-	return e.Kind == casefile.ReceivedEarlier && e.Gap.Holder.IsZero()
+func IsBacklogReceipt(e *journal.Entry) bool {
+	return e.Kind == journal.ReceivedEarlier && e.Gap.Assignee.IsZero()
 }
 
 // StatedReceipts returns the entries that state when the application was received, in order. One that postpones the
@@ -21,7 +21,7 @@ func IsBacklogReceipt(e *casefile.Entry) bool {
 func (h *History) StatedReceipts() (stated []*Entry) {
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		if e.Kind != casefile.ReceivedEarlier || e.Correction.Supply != 0 {
+		if e.Kind != journal.ReceivedEarlier || e.Correction.Supply != 0 {
 			continue
 		}
 		if e.PostponesReceipt() {
@@ -39,7 +39,7 @@ func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 		return time.Time{}
 	}
 	for _, later := range h.Entries[e.Seq:] {
-		if later.Kind == casefile.ReceivedEarlier && later.Correction.Supply == e.Seq {
+		if later.Kind == journal.ReceivedEarlier && later.Correction.Supply == e.Seq {
 			came = later.Correction.Stated
 		}
 	}
@@ -48,4 +48,4 @@ func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 
 // AtFault returns who entered the case late, for a ReceivedEarlier entry, or who ended it, for a Reopened one. It is
 // zero for a backlog. If no officer ended the case, it is the last holder.
-func (e *Entry) AtFault() casefile.Holder { return e.Gap.Holder }
+func (e *Entry) AtFault() journal.Assignee { return e.Gap.Assignee }

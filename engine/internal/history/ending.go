@@ -6,6 +6,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -90,7 +91,7 @@ func (h *History) UndoesHandOver(reopening *Entry) bool {
 
 // isHandedOverBy reports whether an ending by that actor can be a hand-over, rather than the end of a time limit or of
 // the parent.
-func isHandedOverBy(actor string) bool { return actor != casefile.Engine && actor != casefile.Parent }
+func isHandedOverBy(actor string) bool { return actor != journal.Engine && actor != journal.Parent }
 
 func (e *Entry) issuesDecision() bool {
 	return slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
@@ -102,7 +103,7 @@ func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
 		return i18n.Text{}
 	}
 	if c.AtDesk != "" { // the opinion's state is written as the office's own work, and so names no agency
-		return c.Holder.Office.Title(m)
+		return c.Assignee.Office.Title(m)
 	}
 	return m.State(c.State).Agency
 }
@@ -111,11 +112,11 @@ func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
 // if no signer or head did, as when the desk declines to receive a case.
 func (h *History) SignatureOf(at int) *Entry {
 	for _, e := range slices.Backward(h.Entries[:at+1]) {
-		if e.Kind != casefile.Moved {
+		if e.Kind != journal.Moved {
 			continue
 		}
 
-		rank, _ := procedure.SplitRole(e.Before.Holder.Role)
+		rank, _ := procedure.SplitRole(e.Before.Assignee.Role)
 		if rank == procedure.RankSigner || rank == procedure.RankHead {
 			return &e
 		}

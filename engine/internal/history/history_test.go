@@ -12,8 +12,10 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -40,9 +42,9 @@ func newDistrict(t *testing.T) *district {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, _, faults := source.Procedure("land.yaml", text, procedures.Load)
+	m, _, diags := source.Procedure("land.yaml", text, procedures.Load)
 	if m == nil {
-		t.Fatal(faults.Err())
+		t.Fatal(diags.Err())
 	}
 	d := &district{machine: m}
 	if d.calendar, err = procedures.Calendar("vietnam"); err != nil {
@@ -65,16 +67,16 @@ var begin = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
 // wander returns the journal of a random case and the instant until which it was swept.
 // Refused commands are part of the test.
-func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) {
+func (d *district) wander(t *rapid.T) (entries []journal.Entry, now time.Time) {
 	c, now := &casefile.Case{ID: "c1", District: "d1"}, begin
-	var buf casefile.Decision
-	put := func(cmd *casefile.Command) {
-		err := casefile.Decide(d.machine, d.calendar, d.org, c, cmd, now, &buf)
+	var buf decider.Decision
+	put := func(cmd *decider.Command) {
+		err := decider.Decide(d.machine, d.calendar, d.org, c, cmd, now, &buf)
 		if refusal := (*casefile.Refusal)(nil); err != nil && !errors.As(err, &refusal) {
 			t.Fatal(err)
 		}
 		for i := range buf.Entries {
-			_, e, err := casefile.DecodeEntry(casefile.EncodeEntry(nil, [32]byte{}, &buf.Entries[i]))
+			_, e, err := journal.DecodeEntry(journal.EncodeEntry(nil, [32]byte{}, &buf.Entries[i]))
 			if err == nil {
 				err = casefile.Apply(c, &e)
 			}
@@ -84,13 +86,13 @@ func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) 
 			entries = append(entries, e)
 		}
 	}
-	put(&casefile.Command{ID: "x", Actor: "ward", Event: "open"})
+	put(&decider.Command{ID: "x", Actor: "ward", Event: "open"})
 	for range rapid.IntRange(0, 20).Draw(t, "steps") {
 		now = now.Add(time.Duration(rapid.IntRange(0, 90).Draw(t, "hours")) * time.Hour)
-		cmd := &casefile.Command{ID: "x", Actor: rapid.SampledFrom([]string{"ward", "ward2", "branch", "branch2"}).Draw(t, "actor")}
+		cmd := &decider.Command{ID: "x", Actor: rapid.SampledFrom([]string{"ward", "ward2", "branch", "branch2"}).Draw(t, "actor")}
 		cmd.Event = rapid.SampledFrom([]string{"send", "return", "claim", "release", "note", "register"}).Draw(t, "event")
 		if cmd.Event == "return" || cmd.Event == "note" {
-			cmd.Inputs = []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
+			cmd.Inputs = []journal.Input{{Name: procedure.NeedReason, Commitment: journal.Commitment{1}}}
 		}
 		put(cmd)
 	}
@@ -101,11 +103,11 @@ func TestAForgedBranchCausesNoPanic(t *testing.T) {
 	d := newDistrict(t)
 	h := history.New(d, d.machine)
 	for _, event := range []string{"open", "send"} {
-		var decision casefile.Decision
+		var decision decider.Decision
 		c := h.Case.Clone()
 		c.ID, c.District = "c1", "d1"
-		cmd := &casefile.Command{ID: event, Actor: "ward", Event: event}
-		if err := casefile.Decide(d.machine, d.calendar, d.org, c, cmd, begin, &decision); err != nil {
+		cmd := &decider.Command{ID: event, Actor: "ward", Event: event}
+		if err := decider.Decide(d.machine, d.calendar, d.org, c, cmd, begin, &decision); err != nil {
 			t.Fatal(err)
 		}
 
@@ -116,8 +118,8 @@ func TestAForgedBranchCausesNoPanic(t *testing.T) {
 		}
 	}
 
-	if sent := h.Entries[1]; sent.Move == nil || sent.Route != history.Designed {
-		t.Errorf("the entry has the move %v and the route %v, want a designed move", sent.Move, sent.Route)
+	if sent := h.Entries[1]; sent.Transition == nil || sent.Route != history.Designed {
+		t.Errorf("the entry has the move %v and the route %v, want a designed move", sent.Transition, sent.Route)
 	}
 }
 
@@ -126,7 +128,7 @@ func TestAForgedBranchCausesNoPanic(t *testing.T) {
 func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	d := newDistrict(t)
 	stood := cmp.Options{
-		cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}, sla.PastLimit{}),
+		cmpopts.EquateEmpty(), cmpopts.IgnoreTypes(casefile.FoldState{}), cmpopts.IgnoreUnexported(sla.PastLimit{}),
 		cmpopts.IgnoreFields(casefile.Case{}, "Data", "Documents", "Lacks", "StateCounts", "EventCounts", "Children"),
 	}
 	rapid.Check(t, func(r *rapid.T) {
@@ -143,7 +145,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 			if err := casefile.Apply(c, &entries[i]); err != nil {
 				r.Fatal(err)
 			}
-			for l, who := range []string{c.Holder.Officer, c.Holder.Unit} {
+			for l, who := range []string{c.Assignee.Officer, c.Assignee.Unit} {
 				if had := last(h.HoldingPeriods[l], int64(i+1)); who != "" && had != who {
 					r.Fatalf("after entry %d %q had it, not %q", i+1, who, had)
 				}
@@ -154,7 +156,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 			n++
 		}
 		swept := n
-		for swept > 1 && entries[swept-1].Actor == casefile.Engine {
+		for swept > 1 && entries[swept-1].Actor == journal.Engine {
 			swept--
 		}
 		until := entries[n-1].At
@@ -168,11 +170,11 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 		}
 		same := cmp.Options{
 			cmpopts.EquateEmpty(),
-			cmpopts.IgnoreUnexported(casefile.Case{}, history.History{}),
+			cmpopts.IgnoreTypes(casefile.FoldState{}), cmpopts.IgnoreUnexported(history.History{}),
 			cmp.Comparer(func(a, b *calendar.Calendar) bool { return a == b }),
 			cmp.Comparer(func(a, b *procedure.Machine) bool { return a == b }),
-			cmp.Comparer(func(a, b *procedure.Move) bool { return a == b }),
-			cmpopts.IgnoreFields(history.History{}, "Register"),
+			cmp.Comparer(func(a, b *procedure.Transition) bool { return a == b }),
+			cmpopts.IgnoreFields(history.History{}, "ConfigLog"),
 		}
 		if diff := cmp.Diff(then, later, same); diff != "" {
 			r.Fatalf("until %v: %s", until, diff)
@@ -184,7 +186,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 func last(line []history.HoldingPeriod, seq int64) (who string) {
 	for _, h := range line {
 		if h.Seq <= seq {
-			who = h.Holder
+			who = h.Assignee
 		}
 	}
 	return who
@@ -199,9 +201,9 @@ func TestWhereACaseHasItsResult(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, _, faults := source.Procedure(name, text, procedures.Load)
+		m, _, diags := source.Procedure(name, text, procedures.Load)
 		if m == nil {
-			t.Fatal(faults.Err())
+			t.Fatal(diags.Err())
 		}
 		for _, s := range m.States {
 			if s.WaitsFor != procedure.WaitsForApplicant {

@@ -3,7 +3,7 @@ package history
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -21,8 +21,8 @@ func (h *History) OnBehalf() []*Entry {
 }
 
 func (e *Entry) isOnBehalf() bool {
-	isOfficersMove := e.Kind == casefile.Moved && e.Move != nil && e.ByOfficer()
-	if !isOfficersMove || !slices.Contains(e.Move.By, procedure.ByApplicant) || len(e.Documents) > 0 {
+	isOfficerTransition := e.Kind == journal.Moved && e.Transition != nil && e.ByOfficer()
+	if !isOfficerTransition || !slices.Contains(e.Transition.By, procedure.ByApplicant) || len(e.Documents) > 0 {
 		return false
 	}
 

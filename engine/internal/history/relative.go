@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -24,10 +25,10 @@ type Relative struct {
 // Journal is what a [Loader] has found of a case.
 type Journal struct {
 	// Entries are nil if the case cannot be read. The other three fields are the arguments of [Of].
-	Entries  []casefile.Entry
-	Register Register
-	Machine  *procedure.Machine
-	Former   []*procedure.Machine
+	Entries   []journal.Entry
+	ConfigLog ConfigLog
+	Machine   *procedure.Machine
+	Former    []*procedure.Machine
 
 	Number string
 	// IsAbsent reports that the store does not have the case, as opposed to being unable to read it.
@@ -35,7 +36,7 @@ type Journal struct {
 }
 
 // Loader returns the journals of some distinct cases, in their order.
-type Loader func(cases []casefile.CaseRef) ([]Journal, error)
+type Loader func(cases []journal.CaseRef) ([]Journal, error)
 
 // Link sets the Relatives of some histories, then those of these relatives, and so on. It calls load once for each
 // level, and not at all if there are no relatives. A relative's history ends when that of its case does. Errors come
@@ -58,7 +59,7 @@ func Link(load Loader, histories ...*History) error {
 
 // LoadLinked is a [Loader] of the journals that [Link] has loaded for a history. It serves to link a history of the
 // same case that ends earlier, without reading the store again. It never fails.
-func (h *History) LoadLinked(cases []casefile.CaseRef) ([]Journal, error) {
+func (h *History) LoadLinked(cases []journal.CaseRef) ([]Journal, error) {
 	linked := map[string]Journal{}
 	h.addLinkedTo(linked)
 
@@ -81,9 +82,9 @@ func (h *History) addLinkedTo(linked map[string]Journal) {
 }
 
 // loadRelatives returns the journals of the relatives of some histories.
-func loadRelatives(load Loader, histories []*History) (map[casefile.CaseRef]Journal, error) {
-	journals := map[casefile.CaseRef]Journal{}
-	var wanted []casefile.CaseRef
+func loadRelatives(load Loader, histories []*History) (map[journal.CaseRef]Journal, error) {
+	journals := map[journal.CaseRef]Journal{}
+	var wanted []journal.CaseRef
 	for _, h := range histories {
 		for _, ref := range h.Case.Sources() {
 			if _, isWanted := journals[ref]; !isWanted { // a Loader takes distinct cases, but histories may share one
@@ -107,7 +108,7 @@ func loadRelatives(load Loader, histories []*History) (map[casefile.CaseRef]Jour
 }
 
 // link sets Relatives from their journals, and returns the histories that it has built.
-func (h *History) link(journals map[casefile.CaseRef]Journal) (built []*History) {
+func (h *History) link(journals map[journal.CaseRef]Journal) (built []*History) {
 	// The history may have been linked before, as when a page has failed and its cases are then tried one by one.
 	h.Relatives = nil
 	for _, ref := range h.Case.Sources() {
@@ -140,12 +141,12 @@ func (h *History) link(journals map[casefile.CaseRef]Journal) (built []*History)
 // historyUntil returns the history of the journal, or nil if it cannot be built.
 func (j *Journal) historyUntil(until time.Time) *History {
 	// The register was read before the journal, and so may lack the calendar of a recent entry.
-	lacksCalendar := func(e casefile.Entry) bool { return !e.At.After(until) && j.Register.Calendar(e.Calendar) == nil }
+	lacksCalendar := func(e journal.Entry) bool { return !e.At.After(until) && j.ConfigLog.Calendar(e.Calendar) == nil }
 	if slices.ContainsFunc(j.Entries, lacksCalendar) {
 		return nil
 	}
 
-	h, err := Of(j.Register, j.Machine, j.Entries, until, j.Former...)
+	h, err := Of(j.ConfigLog, j.Machine, j.Entries, until, j.Former...)
 	if err != nil {
 		return nil
 	}
@@ -154,7 +155,7 @@ func (j *Journal) historyUntil(until time.Time) *History {
 
 // mayRestOn reports whether a journal had begun by the end of the history, and is not that of a case through which the
 // history was reached. Only forged journals can form such a cycle, but an audit reads those too.
-func (h *History) mayRestOn(entries []casefile.Entry) bool {
+func (h *History) mayRestOn(entries []journal.Entry) bool {
 	if len(entries) == 0 || entries[0].Opening == nil || entries[0].At.After(h.Until) {
 		return false
 	}
@@ -164,11 +165,11 @@ func (h *History) mayRestOn(entries []casefile.Entry) bool {
 }
 
 // noteRuling updates Rulings for an entry.
-func (h *History) noteRuling(e *casefile.Entry) {
+func (h *History) noteRuling(e *journal.Entry) {
 	switch {
 	case e.Ruling == nil:
 	case e.Ruling.Revokes > 0:
-		h.Rulings = slices.DeleteFunc(h.Rulings, func(r *casefile.Entry) bool { return r.Seq == e.Ruling.Revokes })
+		h.Rulings = slices.DeleteFunc(h.Rulings, func(r *journal.Entry) bool { return r.Seq == e.Ruling.Revokes })
 	default:
 		h.Rulings = append(h.Rulings, e)
 	}
@@ -176,10 +177,10 @@ func (h *History) noteRuling(e *casefile.Entry) {
 
 // WithRuling returns a copy of the history whose Rulings are as after a ruling or a revocation at Until. The copy shares
 // all else with the history, so nothing may be appended to it.
-func (h *History) WithRuling(ruling *casefile.Ruling) *History {
+func (h *History) WithRuling(ruling *journal.Ruling) *History {
 	after := *h
 	after.Rulings = slices.Clone(h.Rulings)
-	after.noteRuling(&casefile.Entry{Seq: h.Case.Seq + 1, At: h.Until, Kind: casefile.Ruled, Ruling: ruling})
+	after.noteRuling(&journal.Entry{Seq: h.Case.Seq + 1, At: h.Until, Kind: journal.Ruled, Ruling: ruling})
 	return &after
 }
 
@@ -207,7 +208,7 @@ func (h *History) Refusal() *Entry {
 // DistrictAt returns the district whose units handled the case at a given time: the district whose log has the case,
 // or the one that continues it.
 func (h *History) DistrictAt(at time.Time) string {
-	if successor := h.Register.Organisation().At(at).ContinuedBy(); successor != "" {
+	if successor := h.ConfigLog.Organisation().At(at).ContinuedBy(); successor != "" {
 		return successor
 	}
 	return h.Case.District
@@ -216,11 +217,11 @@ func (h *History) DistrictAt(at time.Time) string {
 // UnitOfOfficer returns the unit in which an officer served at a time, or "". For an officer with several units it is
 // preferred, if that is one of them, and otherwise the first.
 func (h *History) UnitOfOfficer(officer string, at time.Time, preferred string) (unit string) {
-	if officer == "" || h.Register.Organisation() == nil {
+	if officer == "" || h.ConfigLog.Organisation() == nil {
 		return ""
 	}
 
-	for _, u := range h.Register.Organisation().At(at).Units() {
+	for _, u := range h.ConfigLog.Organisation().At(at).Units() {
 		if u.ListsOfficer(officer) && (unit == "" || u.ID == preferred) {
 			unit = u.ID
 		}

@@ -88,9 +88,9 @@ const (
 	Note    Severity = "note" // worth knowing, but nobody's fault by itself
 )
 
-// Fault is an error in a framework. Path is dotted, as in
+// Diagnostic is an error in a framework. Path is dotted, as in
 // "indicators.idle.with.after".
-type Fault struct {
+type Diagnostic struct {
 	Path string
 	Text i18n.Text
 	// Name is an unknown name, if that is the fault, and Known are the valid ones.

@@ -17,11 +17,11 @@ var retiredPlaceholders = regexp.MustCompile(`\{(receiver|hub|steps)\}`)
 
 // WithoutRetired returns a copy of the data without what only earlier releases had, and a fault for each such
 // part. A register keeps its frameworks for ever, so those faults matter only in a new file.
-func WithoutRetired(data Data) (current Data, faults []Fault) {
+func WithoutRetired(data Data) (current Data, diags []Diagnostic) {
 	current = data
 	current.Indicators = nil
 	retire := func(path string) {
-		faults = append(faults, Fault{Path: path, Text: i18n.T("this is no longer supported; remove it")})
+		diags = append(diags, Diagnostic{Path: path, Text: i18n.T("this is no longer supported; remove it")})
 	}
 
 	for _, ind := range data.Indicators {
@@ -41,5 +41,5 @@ func WithoutRetired(data Data) (current Data, faults []Fault) {
 		}
 		current.Indicators = append(current.Indicators, ind)
 	}
-	return current, faults
+	return current, diags
 }

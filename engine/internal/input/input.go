@@ -207,8 +207,8 @@ func (v Value) Text() string {
 // WasText reports whether the value was given as text, which a person may have typed.
 func (v Value) WasText() bool { return v.kind == plainText }
 
-// Fault says why the value cannot be used, or returns the zero Text. Unless takesList is set, it must be single.
-func (v Value) Fault(takesList bool) i18n.Text {
+// FieldError says why the value cannot be used, or returns the zero Text. Unless takesList is set, it must be single.
+func (v Value) FieldError(takesList bool) i18n.Text {
 	switch {
 	case len(v.Texts) == 0:
 		return i18n.T("the value must be a text, a number, true or false, or a short list of those")

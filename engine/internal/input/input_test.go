@@ -58,13 +58,13 @@ func TestAValueThatCannotBeReadHasAFault(t *testing.T) {
 		make([]string, maxElements+1),
 	} {
 		in := read(t, value)
-		if !in.Has("x") || in["x"].Fault(true).IsZero() {
+		if !in.Has("x") || in["x"].FieldError(true).IsZero() {
 			t.Errorf("%T has no fault", value)
 		}
 	}
 
 	list := read(t, []string{"a", "b"})["x"]
-	if list.Fault(false).IsZero() || !list.Fault(true).IsZero() {
+	if list.FieldError(false).IsZero() || !list.FieldError(true).IsZero() {
 		t.Error("a list must be faulty exactly where one value is due")
 	}
 }

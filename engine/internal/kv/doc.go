@@ -6,7 +6,7 @@
 // tables.go declares all tables. Each declaration states two rules, and neither has a default:
 //
 //   - [Copy] says which copies of a store contain the table's items. [ReadSnapshot] follows it.
-//   - [ErasureRule] says whose personal data the items hold. [ForgetOfficer] and [EraseCase] follow it.
+//   - [ErasureRule] says whose personal data the items hold. [EraseOfficer] and [EraseCase] follow it.
 //
 // To store something new, declare a table there, and use [Table.Put], [Get], [All] and [Table.Delete].
 // They encode values as JSON. To change several items of a district atomically, use [Write].

@@ -16,13 +16,13 @@ type ErasureRule int
 const (
 	// Nobody means that the items hold no personal data.
 	Nobody ErasureRule = iota + 1
-	// OfficerByID means that an item is named by the id of the officer whose data it holds. [ForgetOfficer]
+	// OfficerByID means that an item is named by the id of the officer whose data it holds. [EraseOfficer]
 	// deletes that item.
 	OfficerByID
 	// DerivedFromNames means that the item with the empty name is a cache that was computed from the
-	// district's table [Name]. [ForgetOfficer] deletes it if the officer has a name there.
+	// district's table [Name]. [EraseOfficer] deletes it if the officer has a name there.
 	DerivedFromNames
-	// OfficerInValue means that a value may mention any officer among other data. [ForgetOfficer]
+	// OfficerInValue means that a value may mention any officer among other data. [EraseOfficer]
 	// needs an [Eraser] for the table.
 	OfficerInValue
 	// CaseByPrefix means that an item may quote any personal value of the case whose id begins its name.
@@ -37,13 +37,13 @@ const (
 // officer who is being forgotten. It reports whether any item held some.
 type Eraser func() (found bool, err error)
 
-// ForgetOfficer erases an officer's personal data from the items of some districts, as the rule of
+// EraseOfficer erases an officer's personal data from the items of some districts, as the rule of
 // each table says. It reports whether the officer has an item in [Name], or an eraser found something.
 // The caller erases the item in Name afterwards, so an interrupted erasure can be repeated.
 //
 // erasers must have an entry for each table whose rule is [OfficerInValue]. If one is missing, the
 // error is store.ErrInvalid.
-func ForgetOfficer(
+func EraseOfficer(
 	ctx context.Context, s store.Items, districts []string, officer string, erasers map[Table]Eraser,
 ) (found bool, err error) {
 	for _, table := range tables {

@@ -23,7 +23,7 @@ func Example() {
 	// Each table whose values may name an officer needs an eraser. Here those tables are empty.
 	findNothing := func() (found bool, err error) { return false, nil }
 	erasers := map[kv.Table]kv.Eraser{kv.Plan: findNothing, kv.Alert: findNothing}
-	if _, err := kv.ForgetOfficer(ctx, db, []string{"ward"}, "an", erasers); err != nil {
+	if _, err := kv.EraseOfficer(ctx, db, []string{"ward"}, "an", erasers); err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(kv.Get[settings](ctx, db, kv.Choice, "ward", "an"))

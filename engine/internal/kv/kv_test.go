@@ -129,16 +129,16 @@ func TestForgetOfficerFollowsTheRules(t *testing.T) {
 	ctx, s := t.Context(), filled(t, "", "an", "binh")
 	before, inPlan := keys(t, s), false
 	erasers := map[Table]Eraser{Plan: func() (bool, error) { return inPlan, nil }, Alert: func() (bool, error) { return false, nil }}
-	if _, err := ForgetOfficer(ctx, s, []string{"a"}, "an", nil); !errors.Is(err, store.ErrInvalid) {
+	if _, err := EraseOfficer(ctx, s, []string{"a"}, "an", nil); !errors.Is(err, store.ErrInvalid) {
 		t.Error("without an eraser:", err)
 	}
 	for _, inPlan = range []bool{false, true} {
-		if found, err := ForgetOfficer(ctx, s, []string{"a"}, "nobody", erasers); err != nil || found != inPlan || lacking(t, s, before) != "" {
+		if found, err := EraseOfficer(ctx, s, []string{"a"}, "nobody", erasers); err != nil || found != inPlan || lacking(t, s, before) != "" {
 			t.Errorf("an officer without a name: found is %v, deleted %q, %v", found, lacking(t, s, before), err)
 		}
 	}
 	inPlan = false
-	found, err := ForgetOfficer(ctx, s, []string{"a"}, "an", erasers)
+	found, err := EraseOfficer(ctx, s, []string{"a"}, "an", erasers)
 	if got := lacking(t, s, before); err != nil || !found || got != "a/dead-letter/an a/metadata/ a/notification-choice/an" {
 		t.Errorf("found is %v, deleted %q, %v", found, got, err)
 	}

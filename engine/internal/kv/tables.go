@@ -36,9 +36,9 @@ var (
 	// Tree holds the hashes of each complete block of the district log, under the index of the block.
 	// Its items are a cache: they can be deleted at any time, and an audit reads none of them.
 	Tree = declare("tree", ToBackup, Nobody)
-	// Seal holds the seal of an audit copy, under the empty name, because such a copy lacks the secret
+	// Checkpoint holds the seal of an audit copy, under the empty name, because such a copy lacks the secret
 	// to sign one. The backup writes it.
-	Seal = declare("seal", ToBackup, Nobody)
+	Checkpoint = declare("seal", ToBackup, Nobody)
 	// Damage holds, under the empty name in an audit copy, what the original's store had derived wrongly. The copy's
 	// store derives it anew, which would otherwise remove the evidence.
 	Damage = declare("damage", Never, Nobody)
@@ -73,8 +73,8 @@ var (
 	Choice = declare("notification-choice", ToBackup, OfficerByID)
 	// PendingNotification holds references to the journal entries that an officer may have to be told about.
 	PendingNotification = declare("pending-notification", ToBackup, Nobody)
-	// Told holds which cases an officer has been told about, under the officer's id.
-	Told = declare("told", ToBackup, Nobody)
+	// Notified holds which cases an officer has been told about, under the officer's id.
+	Notified = declare("told", ToBackup, Nobody)
 	// Sent holds what an applicant was last told, under the id of the case. It has a commitment to the address.
 	Sent = declare("sent", ToBackup, Nobody)
 	// Alert holds the security alerts that wait to be sent, each with the officer's former address and

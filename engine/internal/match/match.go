@@ -172,15 +172,15 @@ func (all Candidates) List(limit int) i18n.Text {
 
 // notFound has the message of [Candidates.Unknown] for each noun.
 var notFound = map[errs.Noun]i18n.Msg{
-	errs.NounDistrict:  "mistyped::no district «%s»",
-	errs.NounUnit:      "no unit «%s»",
-	errs.NounOfficer:   "no officer «%s»",
-	errs.NounProcedure: "no procedure «%s»",
-	errs.NounState:     "no state «%s»",
-	errs.NounCase:      "no case «%s»",
-	errs.NounMove:      "no move «%s»",
-	errs.NounFinding:   "no finding «%s»",
-	errs.NounTimer:     "no time limit «%s»",
-	errs.NounDocument:  "no document «%s»",
-	errs.NounTask:      "no task «%s»",
+	errs.NounDistrict:   "mistyped::no district «%s»",
+	errs.NounUnit:       "no unit «%s»",
+	errs.NounOfficer:    "no officer «%s»",
+	errs.NounProcedure:  "no procedure «%s»",
+	errs.NounState:      "no state «%s»",
+	errs.NounCase:       "no case «%s»",
+	errs.NounTransition: "no move «%s»",
+	errs.NounFinding:    "no finding «%s»",
+	errs.NounTimer:      "no time limit «%s»",
+	errs.NounDocument:   "no document «%s»",
+	errs.NounTask:       "no task «%s»",
 }

@@ -41,7 +41,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/epoch"
 	"github.com/motcua/motcua/engine/internal/node/health"
-	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/node/overlay"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/node/summary"
@@ -77,18 +77,18 @@ type Node struct {
 
 	Machines      *catalogue.Machines
 	Directory     *directory.Directory
-	Registers     *directory.Registers
+	ConfigLogs    *directory.ConfigLogs
 	Districts     *directory.Districts
 	Health        *health.Monitor
 	Clock         *clock.Clock
-	Epochs        *epoch.Keeper
+	Epochs        *epoch.Tracker
 	Leases        cursor.Leases
 	Cases         *txn.Cases
 	Summaries     *summary.Summariser
 	Subscriptions *subscription.Dispatcher
 	Scheduler     *scheduler.Scheduler
-	Courier       *scheduler.Courier
-	Previewer     *projection.Previewer
+	Relay         *scheduler.Relay
+	Previewer     *overlay.Previewer
 }
 
 // New returns a node that shares nothing with another. It starts nothing.
@@ -103,14 +103,14 @@ func New(config Config) *Node {
 //
 // It shares n's procedures and directory. It shares n's registers too, unless isPast says that the overlay shows an
 // earlier time, when they were shorter. It has no attachments, no subscriptions and none of the cases that n wrote last.
-func (n *Node) Over(overlay *projection.Overlay, isPast bool) *Node {
+func (n *Node) Over(overlay *overlay.Overlay, isPast bool) *Node {
 	derived := &Node{
 		Config:    Config{Store: overlay, Log: n.Log, LocalNow: n.LocalNow, Virtual: true, Lease: n.Lease},
 		Machines:  n.Machines,
 		Directory: n.Directory,
 	}
 	if !isPast {
-		derived.Registers = n.Registers
+		derived.ConfigLogs = n.ConfigLogs
 	}
 	derived.build(n.Cases)
 	return derived
@@ -127,16 +127,16 @@ func (n *Node) ForCopy(to store.Store) *Node {
 }
 
 // NewProjector returns a projector for a node from [Node.Over]. until and isPast are those of its overlay.
-func NewProjector(n *Node, until time.Time, isPast bool) *projection.Projector {
-	config := projection.Config{
-		Store:     n.Store,
-		Districts: n.Districts,
-		Registers: n.Registers,
-		Cases:     n.Cases,
-		Scheduler: n.Scheduler,
-		Courier:   n.Courier,
+func NewProjector(n *Node, until time.Time, isPast bool) *overlay.Projector {
+	config := overlay.Config{
+		Store:      n.Store,
+		Districts:  n.Districts,
+		ConfigLogs: n.ConfigLogs,
+		Cases:      n.Cases,
+		Scheduler:  n.Scheduler,
+		Relay:      n.Relay,
 	}
-	return projection.NewProjector(config, until, isPast)
+	return overlay.NewProjector(config, until, isPast)
 }
 
 // build makes the parts that the node does not share with another; the shared ones are set already. [Node.Over] calls
@@ -151,10 +151,10 @@ func (n *Node) build(below *txn.Cases) {
 	if n.Directory == nil {
 		n.Directory = directory.New(n.Store)
 	}
-	if n.Registers == nil {
-		n.Registers = directory.NewRegisters(n.Store, directory.CacheTTL(n.Store))
+	if n.ConfigLogs == nil {
+		n.ConfigLogs = directory.NewConfigLogs(n.Store, directory.CacheTTL(n.Store))
 	}
-	n.Districts = directory.NewDistricts(n.Store, n.Directory, n.Registers)
+	n.Districts = directory.NewDistricts(n.Store, n.Directory, n.ConfigLogs)
 
 	n.Health = health.New(health.Config{
 		Store:     n.Store,
@@ -164,24 +164,24 @@ func (n *Node) build(below *txn.Cases) {
 		Virtual:   n.Virtual,
 	})
 	n.Clock = clock.New(clock.Config{
-		Store:     n.Store,
-		Districts: n.Districts,
-		Registers: n.Registers,
-		Log:       n.Log,
-		LocalNow:  n.LocalNow,
-		Skew:      n.Skew,
-		Virtual:   n.Virtual,
+		Store:      n.Store,
+		Districts:  n.Districts,
+		ConfigLogs: n.ConfigLogs,
+		Log:        n.Log,
+		LocalNow:   n.LocalNow,
+		Skew:       n.Skew,
+		Virtual:    n.Virtual,
 		// This is a closure because n.Epochs is not built yet.
 		WhenTrusted: func(ctx context.Context) error { return n.Epochs.FinishOwedRestore(ctx) },
 	})
 	n.Epochs = epoch.New(epoch.Config{
-		Store:     n.Store,
-		Machines:  n.Machines,
-		Districts: n.Districts,
-		Registers: n.Registers,
-		Clock:     n.Clock,
-		Log:       n.Log,
-		Caches:    &n.Caches,
+		Store:      n.Store,
+		Machines:   n.Machines,
+		Districts:  n.Districts,
+		ConfigLogs: n.ConfigLogs,
+		Clock:      n.Clock,
+		Log:        n.Log,
+		Caches:     &n.Caches,
 	})
 	n.Leases = cursor.NewLeases(n.Store, n.Lease)
 
@@ -189,7 +189,7 @@ func (n *Node) build(below *txn.Cases) {
 		Store:           n.Store,
 		Attachments:     n.Attachments,
 		Machines:        n.Machines,
-		Registers:       n.Registers,
+		ConfigLogs:      n.ConfigLogs,
 		Districts:       n.Districts,
 		Health:          n.Health,
 		Clock:           n.Clock,
@@ -205,24 +205,24 @@ func (n *Node) build(below *txn.Cases) {
 
 	wakeup := concurrent.NewSignal()
 	n.Subscriptions = subscription.New(subscription.Config{
-		Store:     n.Store,
-		Machines:  n.Machines,
-		Directory: n.Directory,
-		Districts: n.Districts,
-		Registers: n.Registers,
-		Health:    n.Health,
-		Clock:     n.Clock,
-		Epochs:    n.Epochs,
-		Leases:    n.Leases,
-		Cases:     n.Cases,
-		Wakeup:    wakeup,
+		Store:      n.Store,
+		Machines:   n.Machines,
+		Directory:  n.Directory,
+		Districts:  n.Districts,
+		ConfigLogs: n.ConfigLogs,
+		Health:     n.Health,
+		Clock:      n.Clock,
+		Epochs:     n.Epochs,
+		Leases:     n.Leases,
+		Cases:      n.Cases,
+		Wakeup:     wakeup,
 	})
 	n.Scheduler = scheduler.New(scheduler.Config{
 		Store:           n.Store,
 		Machines:        n.Machines,
 		Directory:       n.Directory,
 		Districts:       n.Districts,
-		Registers:       n.Registers,
+		ConfigLogs:      n.ConfigLogs,
 		Health:          n.Health,
 		Clock:           n.Clock,
 		Epochs:          n.Epochs,
@@ -234,13 +234,13 @@ func (n *Node) build(below *txn.Cases) {
 		LeasePeriod:     n.Lease,
 		Wakeup:          wakeup,
 	})
-	n.Courier = n.Scheduler.Courier()
-	n.Previewer = projection.NewPreviewer(n.Cases, n.Scheduler)
+	n.Relay = n.Scheduler.Relay()
+	n.Previewer = overlay.NewPreviewer(n.Cases, n.Scheduler)
 
 	// These join first, so they are empty by the time that the caches which are computed from them are cleared.
 	n.Caches.Add(
 		n.Scheduler.ClearCache,
-		n.Registers.ClearCache,
+		n.ConfigLogs.ClearCache,
 		n.Machines.ClearCache,
 		n.Cases.ClearCache,
 		n.Subscriptions.ClearJournals,

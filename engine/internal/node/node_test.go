@@ -5,17 +5,17 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
-	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/node/overlay"
 )
 
 func TestAQuerySharesOnlyWhatIsTrueAtItsTime(t *testing.T) {
 	n := New(Config{Store: memory.New(memory.Config{}), LocalNow: time.Now})
 	for _, isPast := range []bool{false, true} {
-		query := n.Over(projection.NewOverlay(n.Store, time.Now(), isPast), isPast)
+		query := n.Over(overlay.NewOverlay(n.Store, time.Now(), isPast), isPast)
 		if query.Machines != n.Machines || query.Directory != n.Directory {
 			t.Errorf("past %v: the procedures and the directory are not shared", isPast)
 		}
-		if isShared := query.Registers == n.Registers; isShared == isPast {
+		if isShared := query.ConfigLogs == n.ConfigLogs; isShared == isPast {
 			t.Errorf("past %v: the registers are shared: %v", isPast, isShared)
 		}
 		if query.Cases == n.Cases || query.Districts == n.Districts {
@@ -27,7 +27,7 @@ func TestAQuerySharesOnlyWhatIsTrueAtItsTime(t *testing.T) {
 // Every query derives a node.
 func BenchmarkOver(b *testing.B) {
 	n := New(Config{Store: memory.New(memory.Config{}), LocalNow: time.Now})
-	overlay := projection.NewOverlay(n.Store, time.Now(), false)
+	overlay := overlay.NewOverlay(n.Store, time.Now(), false)
 	b.ReportAllocs()
 	for b.Loop() {
 		n.Over(overlay, false)

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/admin/adminview"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -24,22 +24,22 @@ type Hooks struct {
 	// change is announced, and also at regular intervals.
 	Scan func(ctx context.Context) error
 	// Appended is called after records have been added to a district's register. by is their author.
-	Appended func(ctx context.Context, before, after *register.State, by string) error
+	Appended func(ctx context.Context, before, after *configlog.State, by string) error
 	// Renaming is called before the items in names replace the names of some officers. It may be called
 	// again for the same change. It returns further items, which are stored together with the names.
 	Renaming func(
-		ctx context.Context, state *register.State, names []store.Item, by string, now time.Time,
+		ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 	) ([]store.Item, error)
 	// Wake is called after the items that Renaming returned have been stored in a district, and after an approval.
 	Wake func(district string)
-	// Forgetting is called before by erases an officer's personal data. An error prevents the erasure.
-	Forgetting func(ctx context.Context, district, officer, by string) error
+	// BeforeEraseOfficer is called before by erases an officer's personal data. An error prevents the erasure.
+	BeforeEraseOfficer func(ctx context.Context, district, officer, by string) error
 	// Reset is called when by has issued an invitation that can replace an officer's password. invitation is the id
 	// of the invitation, not its secret.
 	Reset func(ctx context.Context, district, officer, invitation, by string) error
-	// Told says whether the applicant of a case has been told what is true of it now. It returns nil if there is
+	// NotificationStatus says whether the applicant of a case has been told what is true of it now. It returns nil if there is
 	// nothing to say. c includes the case's journal.
-	Told func(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error)
+	NotificationStatus func(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error)
 	// Alerts returns what can expire or has stalled in the plugin, in all districts. now is the engine's time. A server
 	// calls it every few seconds, so it should take one read of the store. With an error it returns what it could read.
 	Alerts func(ctx context.Context, now time.Time) ([]adminview.Alert, error)
@@ -81,7 +81,7 @@ func (l List) Scan(ctx context.Context) (err error) {
 }
 
 // Appended calls [Hooks].Appended.
-func (l List) Appended(ctx context.Context, before, after *register.State, by string) error {
+func (l List) Appended(ctx context.Context, before, after *configlog.State, by string) error {
 	for _, hooks := range l {
 		if hooks.Appended == nil {
 			continue
@@ -95,7 +95,7 @@ func (l List) Appended(ctx context.Context, before, after *register.State, by st
 
 // Renaming calls [Hooks].Renaming, and returns the items of all plugins.
 func (l List) Renaming(
-	ctx context.Context, state *register.State, names []store.Item, by string, now time.Time,
+	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 ) (all []store.Item, err error) {
 	for _, hooks := range l {
 		if hooks.Renaming == nil {
@@ -119,13 +119,13 @@ func (l List) Wake(district string) {
 	}
 }
 
-// Forgetting calls [Hooks].Forgetting.
-func (l List) Forgetting(ctx context.Context, district, officer, by string) error {
+// BeforeEraseOfficer calls [Hooks].Forgetting.
+func (l List) BeforeEraseOfficer(ctx context.Context, district, officer, by string) error {
 	for _, hooks := range l {
-		if hooks.Forgetting == nil {
+		if hooks.BeforeEraseOfficer == nil {
 			continue
 		}
-		if err := hooks.Forgetting(ctx, district, officer, by); err != nil {
+		if err := hooks.BeforeEraseOfficer(ctx, district, officer, by); err != nil {
 			return err
 		}
 	}
@@ -145,14 +145,14 @@ func (l List) Reset(ctx context.Context, district, officer, invitation, by strin
 	return nil
 }
 
-// Told calls [Hooks].Told, and returns the first answer that is not nil.
-func (l List) Told(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error) {
+// NotificationStatus calls [Hooks].Told, and returns the first answer that is not nil.
+func (l List) NotificationStatus(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error) {
 	for _, hooks := range l {
-		if hooks.Told == nil {
+		if hooks.NotificationStatus == nil {
 			continue
 		}
 
-		told, err := hooks.Told(ctx, c)
+		told, err := hooks.NotificationStatus(ctx, c)
 		if err != nil {
 			return told, err
 		}

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -32,28 +32,30 @@ func (c *Case) Asking() []*Case {
 func (c *Case) AskTitle() string {
 	state := c.Machine.State(c.File.State)
 	fee, _ := c.FeeToPay()
-	isAnswer := func(move *procedure.Move) bool { return isByApplicant(move) && !c.Machine.Withdraws(move) }
+	isAnswer := func(transition *procedure.Transition) bool {
+		return isByApplicant(transition) && !c.Machine.Withdraws(transition)
+	}
 
 	switch {
 	case len(c.File.Lacks) > 0:
-		return c.say("Send the missing documents")
+		return c.tr("Send the missing documents")
 	case fee != nil || state.IsPayment(): // a fee may be due by the national status alone, or have no amount set
-		return c.say("Pay the fee")
+		return c.tr("Pay the fee")
 	case state.NationalStatus.NeedsApplicant(): // its standard words suit better than a title for officers
 		return state.NationalStatus.Text().In(c.Lang)
 	case state.Title != state.Duty: // a state without a title has its duty as one
 		return state.Title.In(c.Lang)
-	case slices.ContainsFunc(state.Moves, isAnswer):
-		return c.say("Give us your answer")
+	case slices.ContainsFunc(state.Transitions, isAnswer):
+		return c.tr("Give us your answer")
 	default: // the applicant has no move here, except perhaps to withdraw
-		return c.say("Contact the desk")
+		return c.tr("Contact the desk")
 	}
 }
 
 // AskReason returns what the office wrote to the applicant when it last asked them for something in the current state,
 // or "". The reason of a move that requests no document and issues no letter is the office's own. It needs Private.
 func (c *Case) AskReason() string {
-	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
+	for _, e := range slices.Backward(journal.WithoutTakenBack(c.Entries)) {
 		isRequest := len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 		if isRequest || slices.Contains(e.Issued, procedure.Notice) {
 			return c.reasonForApplicant(&e)
@@ -85,27 +87,29 @@ func (c *Case) FeeToPay() (amount *int64, text string) {
 
 // IsAnswer reports whether a move of a state could answer what that state asks of the applicant. One that withdraws
 // the case does not, nor does one that the procedure offers everywhere. It needs Definition.
-func (c *Case) IsAnswer(state *procedure.State, move *procedure.Move) bool {
-	isOfEvent := func(own procedure.MoveDef) bool { return own.Event == move.Event }
-	return slices.ContainsFunc(c.Definition.State(state.Name).Moves, isOfEvent) && !c.Machine.Withdraws(move)
+func (c *Case) IsAnswer(state *procedure.State, transition *procedure.Transition) bool {
+	isOfEvent := func(own procedure.TransitionDef) bool { return own.Event == transition.Event }
+	return slices.ContainsFunc(c.Definition.State(state.Name).Transitions, isOfEvent) && !c.Machine.Withdraws(transition)
 }
 
-// HasMoveForApplicant reports whether the applicant has a move in any state of the case's procedure.
-func (c *Case) HasMoveForApplicant() bool {
+// HasTransitionForApplicant reports whether the applicant has a move in any state of the case's procedure.
+func (c *Case) HasTransitionForApplicant() bool {
 	return slices.ContainsFunc(c.Machine.States, func(state *procedure.State) bool {
-		return slices.ContainsFunc(state.Moves, isByApplicant)
+		return slices.ContainsFunc(state.Transitions, isByApplicant)
 	})
 }
 
-func isByApplicant(move *procedure.Move) bool { return slices.Contains(move.By, procedure.ByApplicant) }
+func isByApplicant(transition *procedure.Transition) bool {
+	return slices.Contains(transition.By, procedure.ByApplicant)
+}
 
 // LastChange returns the last entry that may have changed what the case asks of the applicant, or what they have been
 // shown. The office's notes, assignments and timers that only warn are no such entries. It needs Entries.
-func (c *Case) LastChange() *casefile.Entry {
+func (c *Case) LastChange() *journal.Entry {
 	for i := range slices.Backward(c.Entries) {
 		switch e := &c.Entries[i]; e.Kind {
-		case casefile.Moved, casefile.Stayed, casefile.Supplied, casefile.HandedBack,
-			casefile.TakenBack, casefile.Corrected, casefile.Reopened, casefile.Migrated:
+		case journal.Moved, journal.Stayed, journal.Supplied, journal.HandedBack,
+			journal.TakenBack, journal.Corrected, journal.Reopened, journal.Migrated:
 			return e
 		}
 	}
@@ -114,8 +118,8 @@ func (c *Case) LastChange() *casefile.Entry {
 
 // IsTakenUp reports whether an officer or the office's program has acted on the case, and not taken that back.
 func (c *Case) IsTakenUp() bool {
-	return slices.ContainsFunc(casefile.WithoutTakenBack(c.Entries), func(e casefile.Entry) bool {
-		return e.ByOfficer() || e.Actor == casefile.Program || e.OpensSuccessor()
+	return slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), func(e journal.Entry) bool {
+		return e.ByOfficer() || e.Actor == journal.Program || e.OpensSuccessor()
 	})
 }
 
@@ -129,7 +133,7 @@ func (c *Case) StandingReason() string {
 	if c.File.Ended() {
 		return c.closingReason()
 	}
-	if !c.History.Settled.IsZero() {
+	if !c.History.Resolved.IsZero() {
 		return ""
 	}
 
@@ -144,7 +148,7 @@ func (c *Case) StandingReason() string {
 // closingReason returns the reason in the notice with which an ended case ended, such as why it was granted only in
 // part. It returns "" if the ending issued no notice, because its reason is then the office's own.
 func (c *Case) closingReason() string {
-	for _, e := range slices.Backward(casefile.WithoutTakenBack(c.Entries)) {
+	for _, e := range slices.Backward(journal.WithoutTakenBack(c.Entries)) {
 		if e.Outcome != "" {
 			return textIf(slices.Contains(e.Issued, procedure.Notice), c.reasons()[e.Seq])
 		}
@@ -174,26 +178,26 @@ func (c *Case) OpeningDocuments() []procedure.Need {
 func (c *Case) TimeAllowed() string {
 	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Timers), func(k *procedure.Timer) bool { return k.IsPeriod })
 	if len(deadlines) == 1 {
-		return allowanceForApplicants(deadlines[0].Within).In(c.Lang)
+		return budgetForApplicants(deadlines[0].Within).In(c.Lang)
 	}
 
 	limits := mapSlice(deadlines, func(timer *procedure.Timer) string {
-		return i18n.T("%s: %s", timer.Title, allowanceForApplicants(timer.Within)).In(c.Lang)
+		return i18n.T("%s: %s", timer.Title, budgetForApplicants(timer.Within)).In(c.Lang)
 	})
 	return strings.Join(limits, ". ")
 }
 
-// allowanceForApplicants gives the ordinary limit, and then the others. It leaves out their conditions, which are
+// budgetForApplicants gives the ordinary limit, and then the others. It leaves out their conditions, which are
 // written for officers.
-func allowanceForApplicants(allowance procedure.Allowance) i18n.Text {
-	if len(allowance.Limits) == 0 { // the procedure states why there is no limit
-		return allowance.Reason
+func budgetForApplicants(budget procedure.Budget) i18n.Text {
+	if len(budget.Limits) == 0 { // the procedure states why there is no limit
+		return budget.Reason
 	}
 
 	// A cut-off takes a clause of its own, so one that a limit shares with the ordinary limit is explained only once.
-	ordinary := allowance.Limits[len(allowance.Limits)-1]
+	ordinary := budget.Limits[len(budget.Limits)-1]
 	var limits []i18n.Text // the first is the ordinary one, without its cut-off
-	for _, guarded := range slices.Backward(allowance.Limits) {
+	for _, guarded := range slices.Backward(budget.Limits) {
 		if guarded.Limit.CutOff == ordinary.Limit.CutOff {
 			guarded.Limit.CutOff = 0
 		}

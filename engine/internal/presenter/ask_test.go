@@ -25,7 +25,7 @@ func TestAnApplicantIsToldOfEachCutOffOnce(t *testing.T) {
 		"5 working days" + afterThree + "; in some cases 2 working days": {days("2", 15), days("5", 15)},
 		"5 working days; in some cases 2 working days" + afterThree:      {days("2", 15), days("5", 0)},
 	} {
-		if got := allowanceForApplicants(procedure.Allowance{Limits: limits}).In(i18n.EN); got != want {
+		if got := budgetForApplicants(procedure.Budget{Limits: limits}).In(i18n.EN); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

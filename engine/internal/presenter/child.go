@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -34,7 +36,7 @@ func (c *Case) Child(i int) view.Child {
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
 	if child.IsDeclined { // it was never in any state
-		doc.StateTitle = c.say("timeline::Not taken")
+		doc.StateTitle = c.tr("timeline::Not taken")
 	}
 	// A suspension pauses the requests that the case awaits, and their new dates are not known until it resumes.
 	if child.Open() && c.File.Suspended() {
@@ -45,12 +47,12 @@ func (c *Case) Child(i int) view.Child {
 	}
 
 	day := c.dayOf(child.EndedAt)
-	doc.Objection = c.say("objected on %s, and the objection stands", day)
+	doc.Objection = c.tr("objected on %s, and the objection stands", day)
 	// The objector is named if possible. Unit is "" if the request did not name the unit to ask, and the titles of
 	// another district's units are not in this district's register.
 	if child.Unit != "" && child.District == c.File.District {
 		unit := c.UnitTitleAt(child.Unit, child.EndedAt)
-		doc.Objection = c.say("%s objected on %s, and the objection stands", unit, day)
+		doc.Objection = c.tr("%s objected on %s, and the objection stands", unit, day)
 	}
 	return doc
 }
@@ -76,7 +78,7 @@ func (c *Case) adviserTitle(child *casefile.Child) string {
 // opening of the case and the request for the child.
 func (c *Case) childNumber(i int) string {
 	mark := ""
-	for _, epoch := range c.Register.Epochs() {
+	for _, epoch := range c.ConfigLog.Epochs() {
 		if epoch.Cause.IsLoss() && epoch.At.Before(c.File.Children[i].RequestedAt) {
 			mark = epoch.ChildMark(c.File.Opened)
 		}
@@ -107,10 +109,10 @@ func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
 	return view.Child{
 		ID:              earlier.ID,
 		Name:            earlier.Name,
-		Title:           c.UnitTitle(c.File.Holder.Unit),
+		Title:           c.UnitTitle(c.File.Assignee.Unit),
 		District:        earlier.District,
 		ObjectionStands: true,
-		Objection:       c.say("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, number),
+		Objection:       c.tr("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, number),
 	}
 }
 
@@ -121,7 +123,7 @@ func (c *Case) objectionsToPredecessor() []view.Child {
 		return nil
 	}
 
-	return mapSlice(c.File.Predecessor.Objections, func(objection casefile.Objection) view.Child {
+	return mapSlice(c.File.Predecessor.Objections, func(objection journal.Objection) view.Child {
 		office := c.Machine.RequestTitle(objection.Name).In(c.Lang)
 		day := c.dayOf(objection.At)
 		return view.Child{
@@ -130,7 +132,7 @@ func (c *Case) objectionsToPredecessor() []view.Child {
 			Title:           office,
 			District:        objection.District,
 			ObjectionStands: true,
-			Objection:       c.say("%s objected to the earlier case on %s, and did not withdraw the objection.", office, day),
+			Objection:       c.tr("%s objected to the earlier case on %s, and did not withdraw the objection.", office, day),
 		}
 	})
 }
@@ -166,7 +168,7 @@ func (c *Case) childLabels(procedure string) *Labels {
 
 // changedRequest completes the title of an entry that asks for, extends or recalls a request. It names the request,
 // unless the entry opens it, which a later clause says. It adds the date that the office was given.
-func (c *Case) changedRequest(entry *casefile.Entry) string {
+func (c *Case) changedRequest(entry *journal.Entry) string {
 	var text string
 	if entry.Child.ID != "" {
 		number, _ := c.childOf(entry)
@@ -178,18 +180,18 @@ func (c *Case) changedRequest(entry *casefile.Entry) string {
 		due = c.Calendar().DueDate(made[0].Due)
 	}
 	if due != 0 {
-		text += c.say(", to be answered by %s", c.Calendar().Zone().FormatDate(due))
+		text += c.tr(", to be answered by %s", c.Calendar().Zone().FormatDate(due))
 	}
 	return text
 }
 
 // questionHelp tells an officer that other offices will read the reason, if an option can ask for an opinion.
-func (c *Case) questionHelp(option *casefile.Option) string {
-	asks := option.Event == casefile.EventRequestAsk
-	if move := option.Move; move != nil && !slices.Equal(option.By, []string{procedure.ByApplicant}) {
-		asks = slices.ContainsFunc(move.Branches, c.opensOpinion)
+func (c *Case) questionHelp(option *decider.Option) string {
+	asks := option.Event == journal.EventRequestAsk
+	if transition := option.Transition; transition != nil && !slices.Equal(option.By, []string{procedure.ByApplicant}) {
+		asks = slices.ContainsFunc(transition.Branches, c.opensOpinion)
 	}
-	return textIf(asks, c.say("Each office that is asked for its opinion will read this as your question."))
+	return textIf(asks, c.tr("Each office that is asked for its opinion will read this as your question."))
 }
 
 // opensOpinion reports whether a branch leads to a state that can ask for an opinion.
@@ -199,14 +201,14 @@ func (c *Case) opensOpinion(branch procedure.Branch) bool {
 }
 
 // followingAction says how the parent has changed the time of this request.
-func (c *Case) followingAction(entry *casefile.Entry) string {
+func (c *Case) followingAction(entry *journal.Entry) string {
 	switch entry.Change() {
-	case casefile.NoticeSuspends:
-		return c.say("the parent case is suspended")
-	case casefile.NoticeResumes:
-		return c.say("the parent case has resumed")
+	case journal.NoticeSuspends:
+		return c.tr("the parent case is suspended")
+	case journal.NoticeResumes:
+		return c.tr("the parent case has resumed")
 	}
 
 	day := c.Calendar().Zone().FormatDate(entry.Request.Due)
-	return c.say("the parent case has extended the time to answer until %s", day)
+	return c.tr("the parent case has extended the time to answer until %s", day)
 }

@@ -52,10 +52,10 @@ func ParseContact(typed string) outbound.Recipient {
 // WithoutPhoneMarks removes the spaces and punctuation with which people group the digits of a telephone number.
 func WithoutPhoneMarks(number string) string { return phoneMarks.Replace(number) }
 
-// ContactFault says what is wrong with a contact that is meant as an e-mail address or a telephone number, but to which
+// ContactProblem says what is wrong with a contact that is meant as an e-mail address or a telephone number, but to which
 // nothing could be sent, or which has several lines. It returns the zero Text for anything else, including a remark
 // such as "none". In Viet Nam it also checks the length of a national number.
-func ContactFault(typed string, isVietnam bool) i18n.Text {
+func ContactProblem(typed string, isVietnam bool) i18n.Text {
 	to := ParseContact(typed)
 	isVietnameseNumber := isVietnam && isNational.MatchString(to.Phone)
 	hasVietnameseLength := len(to.Phone) == 10 || len(to.Phone) == 11

@@ -8,7 +8,9 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,11 +19,11 @@ func (c *Case) person(officer string) view.Person {
 }
 
 // correction describes the correction of an entry. It has the old values only if Entries are read.
-func (c *Case) correction(entry *casefile.Entry) *view.Correction {
+func (c *Case) correction(entry *journal.Entry) *view.Correction {
 	correction := entry.Correction
 	doc := &view.Correction{
 		Event:       correction.Event,
-		Title:       casefile.BuiltinTitle(correction.Event).In(c.Lang),
+		Title:       journal.BuiltinTitle(correction.Event).In(c.Lang),
 		Request:     correction.Request,
 		AskedBy:     view.Person{ID: correction.By, Name: c.OfficerAt(correction.By, entry.At)},
 		Alone:       correction.Alone,
@@ -32,26 +34,26 @@ func (c *Case) correction(entry *casefile.Entry) *view.Correction {
 	// If the parent or a child passed the correction on or caused it, that case is shown as the requester.
 	switch {
 	case entry.Child.ID == "": // no relative is involved, so the officer's name stays
-	case entry.Actor == casefile.Parent:
-		doc.AskedBy.Name = c.say("the parent case")
+	case entry.Actor == journal.Parent:
+		doc.AskedBy.Name = c.tr("the parent case")
 	default:
 		number, _ := c.childOf(entry)
-		doc.AskedBy.Name = c.say("the child case ") + number
+		doc.AskedBy.Name = c.tr("the child case ") + number
 		// Nobody asked to reopen this case itself, so the usual title of a reopening would mislead.
-		if correction.Event == casefile.EventReopen {
-			doc.Title = c.say("Return to the wait, because the child case %s was reopened", number)
+		if correction.Event == journal.EventReopen {
+			doc.Title = c.tr("Return to the wait, because the child case %s was reopened", number)
 		}
 	}
 
 	// The other events, such as voiding or reopening, are not described by old and new values.
-	if correction.Event == casefile.EventCorrect {
+	if correction.Event == journal.EventCorrect {
 		doc.Changes = append(c.valueChanges(entry), mapSlice(correction.Extensions, c.extensionChange)...)
 	}
 	return doc
 }
 
 // valueChanges lists the values and documents that an entry corrects, or asks to correct.
-func (c *Case) valueChanges(e *casefile.Entry) []view.ValueChange {
+func (c *Case) valueChanges(e *journal.Entry) []view.ValueChange {
 	// The entry has only the new values, so replay the journal up to it for the old ones.
 	var before casefile.Case
 	for i := 0; i < len(c.Entries) && c.Entries[i].Seq < e.Seq; i++ {
@@ -63,10 +65,10 @@ func (c *Case) valueChanges(e *casefile.Entry) []view.ValueChange {
 
 	var changes []view.ValueChange
 	for i := range e.Data {
-		datum := &e.Data[i]
-		change := view.ValueChange{Name: datum.Name, Title: c.title(c.Labels.Data, datum.Name), New: c.readable(datum)}
+		fieldValue := &e.Data[i]
+		change := view.ValueChange{Name: fieldValue.Name, Title: c.title(c.Labels.Data, fieldValue.Name), New: c.readable(fieldValue)}
 		// A correction may also add a value that the case did not have.
-		if at := slices.IndexFunc(before.Data, func(old casefile.Datum) bool { return old.Name == datum.Name }); at >= 0 {
+		if at := slices.IndexFunc(before.Data, func(old journal.FieldValue) bool { return old.Name == fieldValue.Name }); at >= 0 {
 			change.Old = c.readable(&before.Data[at])
 		}
 		changes = append(changes, change)
@@ -81,12 +83,12 @@ func (c *Case) valueChanges(e *casefile.Entry) []view.ValueChange {
 }
 
 // extensionChange describes the correction of an extension like that of a value.
-func (c *Case) extensionChange(corrected casefile.CorrectedExtension) view.ValueChange {
+func (c *Case) extensionChange(corrected journal.CorrectedExtension) view.ValueChange {
 	change := view.ValueChange{
 		Name:  corrected.Timer,
-		Title: c.say("Extension of «%s»", c.limitTitle(corrected.Timer)),
+		Title: c.tr("Extension of «%s»", c.limitTitle(corrected.Timer)),
 		Old:   corrected.Old.Text().In(c.Lang),
-		New:   c.say("no extension"),
+		New:   c.tr("no extension"),
 	}
 	if corrected.New != (calendar.Limit{}) {
 		change.New = corrected.New.Text().In(c.Lang)
@@ -95,7 +97,7 @@ func (c *Case) extensionChange(corrected casefile.CorrectedExtension) view.Value
 }
 
 // readable formats a value for people. It returns "" for a personal one that is not in Private.
-func (c *Case) readable(d *casefile.Datum) string {
+func (c *Case) readable(d *journal.FieldValue) string {
 	if d.Commitment.IsZero() {
 		return c.value(d)
 	}
@@ -103,14 +105,14 @@ func (c *Case) readable(d *casefile.Datum) string {
 }
 
 // correctionAction says what an entry of a correction did.
-func (c *Case) correctionAction(entry *casefile.Entry) string {
+func (c *Case) correctionAction(entry *journal.Entry) string {
 	correction := c.correction(entry)
 	var details []string
 	for _, change := range correction.Changes {
 		details = append(details, change.String())
 	}
 	if correction.DuplicateOf != "" {
-		details = append(details, c.say("duplicate of ")+correction.DuplicateOf)
+		details = append(details, c.tr("duplicate of ")+correction.DuplicateOf)
 	}
 	if correction.Stated != nil {
 		details = append(details, view.FormatTime(*correction.Stated, c.Calendar().Zone()))
@@ -120,28 +122,28 @@ func (c *Case) correctionAction(entry *casefile.Entry) string {
 	requester := correction.AskedBy
 	isFromRelative := entry.Child.ID != "" // the parent or a child passed it on or caused it
 	answersRequest := correction.Request > 0
-	isDeclined := entry.Kind == casefile.CorrectionDeclined
+	isDeclined := entry.Kind == journal.CorrectionDeclined
 	switch {
-	case entry.Kind == casefile.CorrectionRequested:
-		return c.say("Request to ") + i18n.Uncapitalise(what)
+	case entry.Kind == journal.CorrectionRequested:
+		return c.tr("Request to ") + i18n.Uncapitalise(what)
 	// A request that a relative caused has no officer behind it, so its answer names no requester.
 	case isFromRelative && answersRequest && isDeclined:
-		return c.say("Declined: ") + i18n.Uncapitalise(what)
+		return c.tr("Declined: ") + i18n.Uncapitalise(what)
 	case isFromRelative && answersRequest:
-		return c.say("Confirmed: ") + i18n.Uncapitalise(what)
+		return c.tr("Confirmed: ") + i18n.Uncapitalise(what)
 	// A withdrawal is recorded as a request that its own author declines.
 	case isDeclined && entry.Actor == requester.ID:
-		return c.say("Request withdrawn: ") + i18n.Uncapitalise(what)
+		return c.tr("Request withdrawn: ") + i18n.Uncapitalise(what)
 	case isDeclined:
-		return c.say("Declined the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
+		return c.tr("Declined the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
 	// A correction from the parent has the parent as its actor, which says where it came from. One from a child must
 	// say which child.
-	case isFromRelative && entry.Actor != casefile.Parent:
-		return what + c.say(", as in ") + requester.Name
+	case isFromRelative && entry.Actor != journal.Parent:
+		return what + c.tr(", as in ") + requester.Name
 	case correction.Alone:
-		return what + c.say(", alone, with no head above to confirm")
+		return what + c.tr(", alone, with no head above to confirm")
 	case answersRequest:
-		return c.say("Confirmed the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
+		return c.tr("Confirmed the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
 	}
 	return what
 }
@@ -154,7 +156,7 @@ func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 	}
 
 	request := &journal[pending.Request-1]
-	heads := casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, c.Now)
+	heads := decider.Confirmers(c.Machine, c.ConfigLog.Timeline, c.File, c.Now)
 
 	return &view.PendingCorrection{
 		Correction: *request.Correction,
@@ -167,17 +169,17 @@ func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 
 // confirmers names the heads of whom one must answer the pending request at an instant, or returns "".
 func (c *Case) confirmers(at time.Time) string {
-	return joinMapped(casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, at), c.say(" or "), c.officer)
+	return joinMapped(decider.Confirmers(c.Machine, c.ConfigLog.Timeline, c.File, at), c.tr(" or "), c.officer)
 }
 
-// Doubt says what the case rests on that is in doubt, without a final full stop. It returns "" if nothing is.
-func (c *Case) Doubt() string {
+// Caveat says what the case rests on that is in doubt, without a final full stop. It returns "" if nothing is.
+func (c *Case) Caveat() string {
 	file := c.File
-	if c.Register.HasLeft() && !file.Ended() {
-		left := view.FormatTime(c.Register.KnownUntil(c.Now), c.Calendar().Zone())
-		return c.say("The office has moved to another system, so the case is shown as it stood at %s", left)
+	if c.ConfigLog.HasLeft() && !file.Ended() {
+		left := view.FormatTime(c.ConfigLog.KnownUntil(c.Now), c.Calendar().Zone())
+		return c.tr("The office has moved to another system, so the case is shown as it stood at %s", left)
 	}
-	if !file.IsInDoubt(c.Register.Timeline) {
+	if !file.IsRollbackPending(c.ConfigLog.Timeline) {
 		return ""
 	}
 
@@ -188,13 +190,13 @@ func (c *Case) Doubt() string {
 
 	pending := deref(file.Pending)
 	heads := c.confirmers(c.Now)
-	anyHead := c.say("a head") // stands in if no request about the matter is pending, or nobody can confirm it
+	anyHead := c.tr("a head") // stands in if no request about the matter is pending, or nobody can confirm it
 
 	// The case may have its version only because of an earlier receipt that no head has confirmed. The sentence tells
 	// the reader what can still be done: a head can answer a pending request, and an open case can be entered again.
-	if file.HasVersionOfStatedReceipt(c.Register.Timeline) {
+	if file.HasVersionOfStatedReceipt(c.ConfigLog.Timeline) {
 		switch {
-		case pending.Event == casefile.EventReceivedEarlier:
+		case pending.Event == journal.EventReceivedEarlier:
 			add("The case follows version %d of the procedure only because of an earlier receipt, which %s has yet to confirm",
 				file.Version, cmp.Or(heads, anyHead))
 		case file.Ended():
@@ -207,7 +209,7 @@ func (c *Case) Doubt() string {
 	// It may also have acted on the ending of a child that was undone since.
 	var children []string
 	for i := range file.Children {
-		if file.Children[i].IsInDoubt() {
+		if file.Children[i].IsRollbackPending() {
 			children = append(children, c.Child(i).Number)
 		}
 	}
@@ -219,7 +221,7 @@ func (c *Case) Doubt() string {
 	}
 
 	// This adds to the sentence above: one of those children has since answered again.
-	if slices.ContainsFunc(file.Children, func(ch casefile.Child) bool { return ch.IsInDoubt() && file.Objects(&ch) }) {
+	if slices.ContainsFunc(file.Children, func(ch casefile.Child) bool { return ch.IsRollbackPending() && file.Objects(&ch) }) {
 		add("The new answer is an objection")
 	}
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -26,7 +26,7 @@ type Names struct {
 	// Officers are the officers who have a name or a login, by id.
 	Officers map[string]organisation.Person
 	// Histories has the earlier names too, by id. An officer who is missing here has the same name at all times.
-	Histories map[string]register.NameHistory
+	Histories map[string]configlog.NameHistory
 }
 
 // Officer returns the latest name of an officer, or their id if they have none.
@@ -34,10 +34,10 @@ func (n *Names) Officer(id string) string { return cmp.Or(n.Officers[id].Name, i
 
 // District is what documents in one language need to know of a district.
 type District struct {
-	Lang     i18n.Lang
-	Register *register.State
+	Lang      i18n.Lang
+	ConfigLog *configlog.State
 	// Continued are the registers of the districts that this one continues.
-	Continued []*register.State
+	Continued []*configlog.State
 	Names     *Names
 	// Receiver is set by [District.WithReceiver].
 	Receiver *District
@@ -64,7 +64,7 @@ func (d *District) WithReceiver(receiver *District) *District {
 	// officer with the district of that time, which may be one that the receiver has continued since.
 	org := receiver.Organisation()
 	officers := slices.AppendSeq(slices.Clone(org.People()), maps.Keys(receiver.Names.Officers))
-	lineage := append([]string{receiver.Register.District}, org.Continues()...)
+	lineage := append([]string{receiver.ConfigLog.District}, org.Continues()...)
 	for _, district := range lineage {
 		for _, id := range officers {
 			name := receiver.Names.Officer(id) + " (" + receiver.Title() + ")"
@@ -74,20 +74,20 @@ func (d *District) WithReceiver(receiver *District) *District {
 	return &next
 }
 
-func (d *District) say(msg i18n.Msg, args ...any) string { return msg.In(d.Lang, args...) }
+func (d *District) tr(msg i18n.Msg, args ...any) string { return msg.In(d.Lang, args...) }
 
 // Title returns the title of the district.
 func (d *District) Title() string { return d.Names.District.In(d.Lang) }
 
 // Calendar returns the calendar that is in force.
-func (d *District) Calendar() *calendar.Calendar { return d.Register.LatestCalendar() }
+func (d *District) Calendar() *calendar.Calendar { return d.ConfigLog.LatestCalendar() }
 
 // Organisation returns the units and officers that the district has now.
-func (d *District) Organisation() *organisation.View { return d.Register.Timeline.Latest() }
+func (d *District) Organisation() *organisation.View { return d.ConfigLog.Timeline.Latest() }
 
 // Unit returns a current or former unit of the lineage, or nil.
 func (d *District) Unit(id string) *organisation.Unit {
-	u := d.Register.Timeline.Unit(id)
+	u := d.ConfigLog.Timeline.Unit(id)
 	for i := 0; u == nil && i < len(d.Continued); i++ {
 		u = d.Continued[i].Timeline.Unit(id)
 	}
@@ -102,9 +102,9 @@ func (d *District) UnitTitle(id string) string {
 	return id
 }
 
-// Holder describes a holder by the present names.
-func (d *District) Holder(h casefile.Holder) view.Holder {
-	return d.holderAt(h, d.present())
+// Assignee describes a holder by the present names.
+func (d *District) Assignee(h journal.Assignee) view.Assignee {
+	return d.assigneeAt(h, d.present())
 }
 
 // Document describes the district with the procedures that it runs. It leaves some fields, such as Planned and
@@ -112,16 +112,16 @@ func (d *District) Holder(h casefile.Holder) view.Holder {
 func (d *District) Document(runs []*source.Summary) view.District {
 	org := d.Organisation()
 	doc := view.District{
-		District:    d.Register.District,
+		District:    d.ConfigLog.District,
 		Title:       d.Title(),
 		Continues:   slices.Clone(org.Continues()),
 		ContinuedBy: org.ContinuedBy(),
 		Province:    org.Province(),
 		ApplyOnline: org.ApplyOnline(),
 		Classes:     slices.Clone(org.Classes()),
-		Position:    d.Register.Position,
+		Position:    d.ConfigLog.Position,
 		Calendar:    d.Calendar().Version(),
-		Epochs:      Epochs(d.Register),
+		Epochs:      Epochs(d.ConfigLog),
 		Zone:        d.Calendar().Zone(),
 		Units:       []view.Unit{},
 		Leave:       []view.Leave{},

@@ -17,14 +17,14 @@ func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 	if hasResultDue {
 		text := c.timerDates(result)
 		if result.Expired {
-			text += " — " + c.say("OVERDUE")
+			text += " — " + c.tr("OVERDUE")
 		}
-		rows = append(rows, view.Value{Title: c.say("Result due"), Value: text})
+		rows = append(rows, view.Value{Title: c.tr("Result due"), Value: text})
 	}
 
 	for _, timer := range c.bindingTimers(step) {
 		if hasResultDue {
-			isEarlier := calendar.Sooner(timer.Due, timer.Target).Before(result.Due)
+			isEarlier := calendar.Earliest(timer.Due, timer.Target).Before(result.Due)
 			if timer.Name == result.Name || !isEarlier {
 				continue
 			}
@@ -32,7 +32,7 @@ func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 
 		text := c.timerDates(timer)
 		if timer.Expired {
-			text += " — " + c.say("STEP LATE")
+			text += " — " + c.tr("STEP LATE")
 		}
 		rows = append(rows, view.Value{Title: c.dueRowTitle(timer.Name), Value: text})
 	}
@@ -60,15 +60,15 @@ func (c *Case) bindingTimers(step *sla.Timer) (timers []*sla.Timer) {
 func (c *Case) timerDates(timer *sla.Timer) string {
 	text := c.FormatDue(timer.Due)
 	if !timer.Target.IsZero() && timer.Target.Before(timer.Due) {
-		text += c.say("; district: ") + c.FormatDue(timer.Target)
+		text += c.tr("; district: ") + c.FormatDue(timer.Target)
 	}
 	return text
 }
 
 // dueRowTitle names a limit other than that of the result.
 func (c *Case) dueRowTitle(timer string) string {
-	if timer == sla.Step {
-		return c.say("Step due")
+	if timer == sla.StepTimer {
+		return c.tr("Step due")
 	}
 	if declared := c.Machine.Timer(timer); declared != nil { // the procedure in a proof may lack it
 		return cmp.Or(declared.Title.In(c.Lang), timer)

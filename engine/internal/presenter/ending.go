@@ -4,18 +4,18 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Ending says whether a decided case was refused. For any other, it lists the files of the current draft, if the caller
 // may read them. It also says what a reissue has withdrawn.
-func (c *Case) Ending() view.Ending {
+func (c *Case) Ending() view.ResultSummary {
 	var hasDraft, isRefusal bool
-	isDraft := func(d casefile.Document) bool { return d.Name == procedure.Draft }
+	isDraft := func(d journal.Document) bool { return d.Name == procedure.Draft }
 	for i := range c.History.Entries {
 		e := &c.History.Entries[i]
 		if slices.ContainsFunc(e.Documents, isDraft) {
@@ -30,7 +30,7 @@ func (c *Case) Ending() view.Ending {
 		}
 	}
 
-	doc := view.Ending{
+	doc := view.ResultSummary{
 		IsSignedWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.Signed),
 		IsNumberWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.ResultNumber),
 	}
@@ -57,7 +57,7 @@ func (c *Case) Ending() view.Ending {
 }
 
 // addHandOver adds what the desk must know in order to hand the decision over.
-func (c *Case) addHandOver(doc *view.Ending) {
+func (c *Case) addHandOver(doc *view.ResultSummary) {
 	values := c.Values()
 	switch {
 	case c.WantsResultOnline():
@@ -81,13 +81,13 @@ func (c *Case) addHandOver(doc *view.Ending) {
 // signerTitle returns in what capacity a leader of the committee has signed: as its chair, who heads the topmost unit,
 // or in the chair's stead (Nghị định 30/2020/NĐ-CP, art. 13). It returns "" for any other signature.
 func (c *Case) signerTitle(e *history.Entry) string {
-	if e.Before.Holder.Role != procedure.RankSigner || !c.Calendar().Zone().IsVietnam() {
+	if e.Before.Assignee.Role != procedure.RankSigner || !c.Calendar().Zone().IsVietnam() {
 		return ""
 	}
 
-	org := c.Register.Timeline.At(e.At)
+	org := c.ConfigLog.Timeline.At(e.At)
 	chair := ""
-	for unit := org.Unit(e.Before.Holder.Unit); unit != nil; unit = org.Unit(unit.Parent) {
+	for unit := org.Unit(e.Before.Assignee.Unit); unit != nil; unit = org.Unit(unit.Parent) {
 		chair = unit.Head
 	}
 
@@ -99,12 +99,12 @@ func (c *Case) signerTitle(e *history.Entry) string {
 
 // proposedReason returns the reason of the officer's move that has led to the step in which some entries end, directly
 // or through a signature. It returns "" if there is none, or if the reason is not in Private.
-func (c *Case) proposedReason(entries []casefile.Entry) string {
-	moves := slices.DeleteFunc(casefile.WithoutTakenBack(entries), func(e casefile.Entry) bool {
-		return e.Kind != casefile.Moved
+func (c *Case) proposedReason(entries []journal.Entry) string {
+	transitions := slices.DeleteFunc(journal.WithoutTakenBack(entries), func(e journal.Entry) bool {
+		return e.Kind != journal.Moved
 	})
 
-	lastTwo := moves[max(0, len(moves)-2):] // the proposal, and the signature if there is one
+	lastTwo := transitions[max(0, len(transitions)-2):] // the proposal, and the signature if there is one
 	for _, e := range slices.Backward(lastTwo) {
 		if !e.ByOfficer() || len(e.Lacks) > 0 {
 			break
@@ -118,8 +118,8 @@ func (c *Case) proposedReason(entries []casefile.Entry) string {
 
 // reasonForApplicant returns the reason that the applicant is given for an entry. If a clerk has sealed a signed
 // refusal, that is the reason which was signed, whatever the clerk has entered.
-func (c *Case) reasonForApplicant(e *casefile.Entry) string {
-	if e.Kind == casefile.Transferred || e.OpensSuccessor() { // a transfer's reason is for the receiving office
+func (c *Case) reasonForApplicant(e *journal.Entry) string {
+	if e.Kind == journal.Transferred || e.OpensSuccessor() { // a transfer's reason is for the receiving office
 		return ""
 	}
 
@@ -129,7 +129,7 @@ func (c *Case) reasonForApplicant(e *casefile.Entry) string {
 		return entered
 	}
 
-	isByClerk := c.History.Entries[at].Before.Holder.Role == procedure.RankClerk
+	isByClerk := c.History.Entries[at].Before.Assignee.Role == procedure.RankClerk
 	if !isByClerk || c.History.SignatureOf(at) == nil {
 		return entered
 	}
@@ -138,17 +138,17 @@ func (c *Case) reasonForApplicant(e *casefile.Entry) string {
 
 // refusalReasonHelp tells the officers who propose, sign and seal a refusal which of their reasons the applicant will
 // read; see [Case.reasonForApplicant]. It returns "" for any other move.
-func (c *Case) refusalReasonHelp(move *procedure.Move) string {
+func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
 	// To is "" for a branch that stays in its state, or refuses the move.
-	leadsTo := func(move *procedure.Move, isWanted func(*procedure.State) bool) bool {
-		return slices.ContainsFunc(move.Branches, func(branch procedure.Branch) bool {
+	leadsTo := func(transition *procedure.Transition, isWanted func(*procedure.State) bool) bool {
+		return slices.ContainsFunc(transition.Branches, func(branch procedure.Branch) bool {
 			return branch.To != "" && isWanted(c.Machine.State(branch.To))
 		})
 	}
 	// A signature that needs a reason of its own does not count, because the applicant then reads that reason and not
 	// the proposer's.
 	signsRefusal := func(state *procedure.State) bool {
-		return slices.ContainsFunc(state.Moves, func(next *procedure.Move) bool {
+		return slices.ContainsFunc(state.Transitions, func(next *procedure.Transition) bool {
 			hasOwnReason := slices.Contains(next.Needs, procedure.Need{Name: procedure.NeedReason})
 			return !hasOwnReason && leadsTo(next, sealsRefusal)
 		})
@@ -156,11 +156,11 @@ func (c *Case) refusalReasonHelp(move *procedure.Move) string {
 
 	switch {
 	// The move leads to the clerk's sealing, directly or through a signature.
-	case leadsTo(move, sealsRefusal), leadsTo(move, signsRefusal):
-		return c.say("The applicant will read this in the refusal, word for word.")
+	case leadsTo(transition, sealsRefusal), leadsTo(transition, signsRefusal):
+		return c.tr("The applicant will read this in the refusal, word for word.")
 	// The move is the clerk's sealing. The form of an opening is for a case that has no state to look up yet.
-	case c.File.Started() && issuesRefusal(move) && sealsRefusal(c.Machine.State(c.File.State)):
-		return c.say("Repeat the reason that was signed. The applicant reads that one, whatever is entered here.")
+	case c.File.Started() && issuesRefusal(transition) && sealsRefusal(c.Machine.State(c.File.State)):
+		return c.tr("Repeat the reason that was signed. The applicant reads that one, whatever is entered here.")
 	default:
 		return ""
 	}
@@ -168,5 +168,5 @@ func (c *Case) refusalReasonHelp(move *procedure.Move) string {
 
 // sealsRefusal reports whether a state is one in which a clerk issues a refusal.
 func sealsRefusal(state *procedure.State) bool {
-	return state.Owner == procedure.RankClerk && slices.ContainsFunc(state.Moves, issuesRefusal)
+	return state.Owner == procedure.RankClerk && slices.ContainsFunc(state.Transitions, issuesRefusal)
 }

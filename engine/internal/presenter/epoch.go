@@ -1,12 +1,12 @@
 package presenter
 
 import (
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Epochs describes the epochs of a district, the oldest first. It returns nil if there are none.
-func Epochs(state *register.State) []view.Epoch {
+func Epochs(state *configlog.State) []view.Epoch {
 	var all []view.Epoch
 	for _, epoch := range state.Epochs() {
 		all = append(all, view.Epoch{
@@ -25,7 +25,7 @@ func Epochs(state *register.State) []view.Epoch {
 }
 
 // LastEpoch describes the latest epoch of a district that has one.
-func LastEpoch(state *register.State) view.Epoch {
+func LastEpoch(state *configlog.State) view.Epoch {
 	all := Epochs(state)
 	return all[len(all)-1]
 }

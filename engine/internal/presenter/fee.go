@@ -3,8 +3,8 @@ package presenter
 import (
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -31,10 +31,10 @@ func (c *Case) OutstandingFee() string {
 func (c *Case) Payment() (amount int64, at time.Time) {
 	for _, e := range c.History.Entries {
 		// An amount that was copied from a related case was paid there, and correcting one does not move its day.
-		isInherited := e.Actor == casefile.Parent || e.Child.ID != "" || e.OpensSuccessor()
-		isRecord := !e.Kind.IsCorrection() || (e.Kind == casefile.Corrected && at.IsZero())
-		for _, datum := range e.Data {
-			if datum.Name == procedure.FeePaid && isRecord && !isInherited {
+		isInherited := e.Actor == journal.Parent || e.Child.ID != "" || e.OpensSuccessor()
+		isRecord := !e.Kind.IsCorrection() || (e.Kind == journal.Corrected && at.IsZero())
+		for _, fieldValue := range e.Data {
+			if fieldValue.Name == procedure.FeePaid && isRecord && !isInherited {
 				at = e.At
 			}
 		}
@@ -50,7 +50,7 @@ func (c *Case) Payment() (amount int64, at time.Time) {
 // Money writes an amount, which carries no currency. In Viet Nam it is the đồng; elsewhere the number stands alone.
 func (d *District) Money(digits string) string {
 	if d.Calendar().Zone().IsVietnam() {
-		return d.say("%s VND", i18n.Number(digits))
+		return d.tr("%s VND", i18n.Number(digits))
 	}
 	return i18n.Number(digits).In(d.Lang)
 }

@@ -9,44 +9,46 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // form describes the inputs of an option, in the order of needs. Those that needs does not list come last.
-func (c *Case) form(option *casefile.Option, needs []procedure.Need) view.Form {
-	position := func(field casefile.Field) int {
+func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
+	position := func(field decider.Field) int {
 		return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })
 	}
 	fields := slices.Clone(option.Fields)
-	slices.SortStableFunc(fields, func(a, b casefile.Field) int { return cmp.Compare(position(a), position(b)) })
+	slices.SortStableFunc(fields, func(a, b decider.Field) int { return cmp.Compare(position(a), position(b)) })
 
 	form := view.Form{}
 	for i := range fields {
 		field := c.formField(&fields[i])
 		// Move is nil for a built-in command, whose reason is no part of a refusal.
-		if field.Name == procedure.NeedReason && option.Move != nil {
-			field.Help = cmp.Or(c.refusalReasonHelp(option.Move), c.noticeReasonHelp(option.Move))
+		if field.Name == procedure.NeedReason && option.Transition != nil {
+			field.Help = cmp.Or(c.refusalReasonHelp(option.Transition), c.noticeReasonHelp(option.Transition))
 		}
 		if field.Name == procedure.NeedReason {
 			field.Help = strings.TrimSpace(field.Help + " " + c.questionHelp(option))
 		}
-		if field.Name == casefile.RequestDue && option.Event == casefile.EventRequestAsk {
-			field.Help = c.say("The office gets at least five working days.")
+		if field.Name == casefile.RequestDue && option.Event == journal.EventRequestAsk {
+			field.Help = c.tr("The office gets at least five working days.")
 		}
 		if fields[i].IsDocument() {
 			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, field.Name))
 		}
 
 		if field.Name == procedure.NeedLacks && option.IsRepeat {
-			field.Help = c.say("You can ask once more, but only for what the applicant has just sent online.")
+			field.Help = c.tr("You can ask once more, but only for what the applicant has just sent online.")
 		}
 
 		// EventHandBack and a repeated request are about documents that the case already has, so they cannot name new
 		// ones.
-		if field.Name == procedure.NeedLacks && option.Event != casefile.EventHandBack && !option.IsRepeat {
+		if field.Name == procedure.NeedLacks && option.Event != journal.EventHandBack && !option.IsRepeat {
 			form = append(form, c.requestFields(field)...)
 		} else {
 			form = append(form, field)
@@ -69,13 +71,13 @@ func (c *Case) requireAddressForPost(form view.Form) {
 // others in free text. If there is no known document to choose, that list takes the place of lacks.
 func (c *Case) requestFields(lacks view.FormField) []view.FormField {
 	// An officer's opening may name what the application lacks, but only among the declared documents.
-	if !c.File.Started() && casefile.MayOpenIncomplete(c.Machine) {
+	if !c.File.Started() && decider.MayOpenIncomplete(c.Machine) {
 		return []view.FormField{lacks}
 	}
 
 	items := view.FormField{
 		Name:      casefile.ItemsName,
-		Title:     c.say("Other documents"),
+		Title:     c.tr("Other documents"),
 		Type:      view.TypeArray,
 		MaxItems:  casefile.MaxItems,
 		MaxLength: casefile.MaxItemLength,
@@ -91,16 +93,16 @@ func (c *Case) requestFields(lacks view.FormField) []view.FormField {
 }
 
 // formField describes one input of an option's form.
-func (c *Case) formField(asked *casefile.Field) view.FormField {
+func (c *Case) formField(asked *decider.Field) view.FormField {
 	field := view.FormField{
 		Name:          asked.Key(),
 		Title:         asked.Title.In(c.Lang),
 		Type:          view.TypeString,
-		Required:      asked.Need == casefile.Required,
+		Required:      asked.Need == decider.Required,
 		Min:           asked.Min,
 		Max:           asked.Max,
 		ValueType:     asked.Type,
-		IsConditional: asked.Need == casefile.Conditional,
+		IsConditional: asked.Need == decider.Conditional,
 		IsGiven:       asked.Filled,
 	}
 	for _, choice := range asked.Choices {
@@ -129,9 +131,9 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 	// Whoever records a payment must see what is owed. The form of an opening has no state yet, and so no fee to pay.
 	if field.Name == procedure.FeePaid && c.File.Started() {
 		if fee, written := c.FeeToPay(); fee != nil {
-			field.Help = strings.TrimSpace(c.say("The fee due is %s.", written) + " " + field.Help)
+			field.Help = strings.TrimSpace(c.tr("The fee due is %s.", written) + " " + field.Help)
 		} else if stated := c.Fee(); stated != "" {
-			field.Help = strings.TrimSpace(c.say("Fee:") + " " + stated + ". " + field.Help)
+			field.Help = strings.TrimSpace(c.tr("Fee:") + " " + stated + ". " + field.Help)
 		}
 	}
 
@@ -145,7 +147,7 @@ func (c *Case) formField(asked *casefile.Field) view.FormField {
 
 // choiceTitle returns the title of a choice, or "". Package casefile knows neither the names of officers nor private
 // values, so some titles are completed here.
-func (c *Case) choiceTitle(asked *casefile.Field, choice casefile.Choice) string {
+func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	title := choice.Title.In(c.Lang)
 
 	switch asked.Key() {
@@ -158,7 +160,7 @@ func (c *Case) choiceTitle(asked *casefile.Field, choice casefile.Choice) string
 			return c.actor(&c.Entries[seq-1]) + ", " + title
 		}
 	case procedure.NeedLacks:
-		if _, isExtra := casefile.ExtraDocumentTitle(choice.Value); isExtra {
+		if _, isExtra := journal.ExtraDocumentTitle(choice.Value); isExtra {
 			return c.DocumentTitle(choice.Value)
 		}
 	}
@@ -181,7 +183,7 @@ func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 		field.Type = view.TypeNumber
 	case procedure.Boolean:
 		field.Type = view.TypeBoolean
-		field.Choices = []view.Choice{{Value: "true", Title: c.say("Yes")}, {Value: "false", Title: c.say("No")}}
+		field.Choices = []view.Choice{{Value: "true", Title: c.tr("Yes")}, {Value: "false", Title: c.tr("No")}}
 	case procedure.Date:
 		field.Format = view.DateFormat
 	case procedure.Instant:
@@ -203,7 +205,7 @@ func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 // currency returns the unit of an amount of money. Money has no currency of its own, so there is one only in Viet Nam,
 // and not if the title already names it.
 func (c *Case) currency(title string) string {
-	unit := c.say("VND")
+	unit := c.tr("VND")
 	if !c.Calendar().Zone().IsVietnam() || strings.Contains(title, "("+unit+")") {
 		return ""
 	}
@@ -217,13 +219,13 @@ func (c *Case) lengthSentence(field *view.FormField) string {
 
 	switch {
 	case hasMin && field.MinLength == field.MaxLength:
-		return c.say("Exactly %d characters.", field.MinLength)
+		return c.tr("Exactly %d characters.", field.MinLength)
 	case hasMin && hasMax:
-		return c.say("From %d to %d characters.", field.MinLength, field.MaxLength)
+		return c.tr("From %d to %d characters.", field.MinLength, field.MaxLength)
 	case hasMin:
-		return c.say("At least %d characters.", field.MinLength)
+		return c.tr("At least %d characters.", field.MinLength)
 	case hasMax:
-		return c.say("At most %d characters.", field.MaxLength)
+		return c.tr("At most %d characters.", field.MaxLength)
 	}
 	return ""
 }
@@ -236,15 +238,15 @@ func (c *Case) rangeSentence(field *view.FormField) string {
 
 	switch {
 	case least != "" && most != "":
-		return c.say("From %s to %s.", least, most)
+		return c.tr("From %s to %s.", least, most)
 	case least != "" && isTime:
-		return c.say("Not before %s.", least)
+		return c.tr("Not before %s.", least)
 	case most != "" && isTime:
-		return c.say("Not after %s.", most)
+		return c.tr("Not after %s.", most)
 	case least != "" && least != "0": // nobody needs to be told that a count or a fee is not negative
-		return c.say("At least %s.", least)
+		return c.tr("At least %s.", least)
 	case most != "":
-		return c.say("At most %s.", most)
+		return c.tr("At most %s.", most)
 	}
 	return ""
 }
@@ -268,7 +270,7 @@ func (c *Case) bound(text, format string) string {
 	return i18n.Number(text).In(c.Lang)
 }
 
-// describeDocument makes a field take the files of a document. hasFileLimits is as in [casefile.Field].
+// describeDocument makes a field take the files of a document. hasFileLimits is as in [decider.Field].
 func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 	declared := c.Machine.Document(field.Name)
 	if declared != nil {
@@ -281,7 +283,7 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 	// Signed is the document of the result or the refusal. The officer is told why it needs a file.
 	isOnline := c.Recipient != nil && c.Recipient.MayDownload && c.Recipient.ResultBy == procedure.ResultOnline
 	if field.Name == procedure.Signed && isOnline {
-		expected := c.say("The applicant wants the result online, so attach its file.")
+		expected := c.tr("The applicant wants the result online, so attach its file.")
 		field.Help = strings.TrimSpace(expected + " " + field.Help)
 	}
 
@@ -291,7 +293,7 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 	field.MaxBytes = int64(declared.MaxFileSize())
 	field.IsAwaited = slices.Contains(c.File.Lacks, field.Name)
 	if hasFileLimits { // the limits bind only an applicant, so only their form states them in words
-		field.Limits = c.say("%s, up to %s each.", FileTypeNames(declared).In(c.Lang), declared.MaxFileSize().String())
+		field.Limits = c.tr("%s, up to %s each.", FileTypeNames(declared).In(c.Lang), declared.MaxFileSize().String())
 	}
 }
 
@@ -306,7 +308,7 @@ func FileTypeNames(document *procedure.Document) i18n.Text {
 	return i18n.T("%s or %s", strings.Join(names[:last], ", "), names[last])
 }
 
-// describeExtension states the most by which a field extends a time limit. granted is as in [casefile.Field].
+// describeExtension states the most by which a field extends a time limit. granted is as in [decider.Field].
 func (c *Case) describeExtension(field *view.FormField, granted calendar.Limit) {
 	if granted != (calendar.Limit{}) {
 		field.Granted = granted.Text().In(c.Lang)
@@ -318,5 +320,5 @@ func (c *Case) describeExtension(field *view.FormField, granted calendar.Limit) 
 		limit, _ := calendar.ParseLimit(most) // package casefile has written it, so it parses
 		most = limit.Text().In(c.Lang) + " (" + most + ")"
 	}
-	field.Limits = c.say("At most %s.", most)
+	field.Limits = c.tr("At most %s.", most)
 }

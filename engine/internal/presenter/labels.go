@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -38,9 +38,9 @@ func NewLabels(machine *procedure.Machine) *Labels {
 	}
 
 	labels.Events[procedure.OpenEvent] = machine.Open.Title
-	for _, event := range casefile.BuiltinEvents() {
+	for _, event := range journal.BuiltinEvents() {
 		if machine.Event(event) == nil { // a move that has the name of a built-in event keeps its own title
-			labels.Events[event] = casefile.BuiltinTitle(event)
+			labels.Events[event] = journal.BuiltinTitle(event)
 		}
 	}
 

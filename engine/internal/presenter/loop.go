@@ -8,13 +8,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// IsCirculating reports whether the cases of a group are open and in a loop.
-func IsCirculating(g store.Group) bool {
+// IsLooping reports whether the cases of a group are open and in a loop.
+func IsLooping(g store.Group) bool {
 	return g.Outcome == "" && slices.ContainsFunc(strings.Fields(g.Found), finding.IsLoop)
 }
 
-// IsCirculating reports whether the case is open and in a loop. It needs History.
-func (c *Case) IsCirculating() bool {
+// IsLooping reports whether the case is open and in a loop. It needs History.
+func (c *Case) IsLooping() bool {
 	if c.File.Ended() {
 		return false
 	}

@@ -11,7 +11,7 @@ func TestOnlyWorkThatCameBackIsALoop(t *testing.T) {
 		"passed-on": false, "idle overdue": false,
 		"passed-on ping-pong": true, "ping-pong-officers": true,
 	} {
-		if got := IsCirculating(store.Group{Found: found}); got != want {
+		if got := IsLooping(store.Group{Found: found}); got != want {
 			t.Errorf("%s: %v", found, got)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar/timetext"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
 )
@@ -17,8 +17,8 @@ import (
 //
 // The case needs its history, its Parts and its private values; see also DescendantHasResultFile.
 func (c *Case) Message() string {
-	sentences := []string{c.standingMessage(), c.reissueMessage()}
-	if c.History.Settled.IsZero() { // until there is a new decision, the loss of the old one matters most
+	sentences := []string{c.statusMessage(), c.reissueMessage()}
+	if c.History.Resolved.IsZero() { // until there is a new decision, the loss of the old one matters most
 		slices.Reverse(sentences)
 	}
 
@@ -26,22 +26,22 @@ func (c *Case) Message() string {
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
 }
 
-// standingMessage says how the case stands, and what the applicant has to do or can expect next.
-func (c *Case) standingMessage() string {
+// statusMessage says how the case stands, and what the applicant has to do or can expect next.
+func (c *Case) statusMessage() string {
 	progress := c.Progress()
 	switch {
 	case progress.IsVoided && c.File.IsDuplicate(): // the other case may be another person's, so it is not named
-		return c.say("This case was entered twice, and is cancelled. That is not a refusal: the same application is recorded under another receipt. Please ask the desk about it.")
+		return c.tr("This case was entered twice, and is cancelled. That is not a refusal: the same application is recorded under another receipt. Please ask the desk about it.")
 	case progress.IsVoided:
-		return c.say("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
+		return c.tr("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
 	case c.File.IsTransferred():
-		return c.say("Your application has been transferred to another office. You can still follow it with your receipt.")
+		return c.tr("Your application has been transferred to another office. You can still follow it with your receipt.")
 	case c.WantsResultOnline() && c.resultAwaitsCorrection() && len(c.Asking()) == 0:
-		return c.say("The office is correcting the file of its decision. You can download the file once that is done.")
+		return c.tr("The office is correcting the file of its decision. You can download the file once that is done.")
 	case c.File.Ended():
 		return c.endingMessage()
-	case c.Register.HasLeft():
-		return c.say("The office has moved your case to another system, so this page is no longer updated. Please ask the desk.")
+	case c.ConfigLog.HasLeft():
+		return c.tr("The office has moved your case to another system, so this page is no longer updated. Please ask the desk.")
 	}
 
 	// A case can need the applicant although it is decided, as for a fee. They are then told of that wait, and not yet
@@ -59,14 +59,14 @@ func (c *Case) standingMessage() string {
 	case isWaiting:
 		sentences = append(sentences, c.waitMessage())
 	case c.File.Suspended():
-		sentences = append(sentences, c.say("The office has suspended its work on the case."))
+		sentences = append(sentences, c.tr("The office has suspended its work on the case."))
 	case !c.IsTakenUp(): // it was filed, but nobody at the office has acted on it yet
-		sentences = append(sentences, c.say("We have received your application."))
+		sentences = append(sentences, c.tr("We have received your application."))
 	case !isApologetic && !isPromiseBroken: // otherwise the message begins with the apology, or with the delay
-		sentences = append(sentences, c.say("The case is being processed."))
+		sentences = append(sentences, c.tr("The case is being processed."))
 	}
 	if isApologetic {
-		sentences = append(sentences, c.say("We apologise for the delay."))
+		sentences = append(sentences, c.tr("We apologise for the delay."))
 	}
 
 	// Promised is nil if no running timer has a date. While the case waits for the applicant, the date depends on
@@ -76,7 +76,7 @@ func (c *Case) standingMessage() string {
 	}
 	if progress.Promised == nil && !isWaiting && c.isPausedForOtherOffice() {
 		sentences = append(sentences,
-			c.say("We are waiting for another office. The time limit does not run meanwhile, so there is no due date for now."))
+			c.tr("We are waiting for another office. The time limit does not run meanwhile, so there is no due date for now."))
 	}
 	return strings.Join(sentences, " ")
 }
@@ -91,7 +91,7 @@ func (c *Case) isPausedForOtherOffice() bool {
 
 // endingMessage is Message for a case that has ended.
 func (c *Case) endingMessage() string {
-	message := c.say("The case is closed: %s.", c.Summary().StateTitle)
+	message := c.tr("The case is closed: %s.", c.Summary().StateTitle)
 
 	// An ending that issues the result counts as its hand-over, although the applicant may not have been there.
 	ending := c.History.FinalEntry()
@@ -99,14 +99,14 @@ func (c *Case) endingMessage() string {
 
 	switch {
 	case c.isDeliveredOnline() && c.isRefused():
-		return message + " " + c.say("You can download the written refusal.")
+		return message + " " + c.tr("You can download the written refusal.")
 	case c.isDeliveredOnline():
-		return message + " " + c.say("You can download the result.")
+		return message + " " + c.tr("You can download the result.")
 	case c.WantsResultOnline() && c.HasResult():
-		return message + " " + c.say("The office has attached no file of the result.") + " " +
-			c.say("If you do not have the result yet, please contact the desk.")
+		return message + " " + c.tr("The office has attached no file of the result.") + " " +
+			c.tr("If you do not have the result yet, please contact the desk.")
 	case endsWithResult:
-		return message + " " + c.say("If you do not have the result yet, please contact the desk.")
+		return message + " " + c.tr("If you do not have the result yet, please contact the desk.")
 	default:
 		return message
 	}
@@ -120,36 +120,36 @@ func (c *Case) isRefused() bool {
 
 // refusalMessage is Message for a case that only waits for its refusal to be handed over.
 func (c *Case) refusalMessage() string {
-	refused := c.say("Your application has been refused.")
+	refused := c.tr("Your application has been refused.")
 	switch {
 	case c.isDeliveredOnline():
-		return refused + " " + c.say("You can download the written refusal.")
+		return refused + " " + c.tr("You can download the written refusal.")
 	case c.LacksPostalAddress():
 		return refused
 	case c.Values()[procedure.ResultBy] == procedure.ResultByPost:
-		return refused + " " + c.say("The written refusal will be sent to you by post.")
+		return refused + " " + c.tr("The written refusal will be sent to you by post.")
 	default:
-		return refused + " " + c.say("Please bring your receipt to collect the written refusal from: %s.", c.collectFrom())
+		return refused + " " + c.tr("Please bring your receipt to collect the written refusal from: %s.", c.collectFrom())
 	}
 }
 
 // readyMessage is Message for a case that only waits for its result or its refusal to be handed over.
 func (c *Case) readyMessage() string {
-	come := c.say("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
+	come := c.tr("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
 	switch {
 	case c.isRefused():
 		return c.refusalMessage()
 	case c.isDeliveredOnline() && c.mayIssueMoreFiles(): // a file is there, but the desk may still add others
-		return c.say("You can download what has been issued so far.") + " " +
-			c.say("That may not be the whole answer, so please look again until the case is closed.")
+		return c.tr("You can download what has been issued so far.") + " " +
+			c.tr("That may not be the whole answer, so please look again until the case is closed.")
 	case c.isDeliveredOnline():
-		return c.say("The result is ready, and you can download it.")
+		return c.tr("The result is ready, and you can download it.")
 	case c.WantsResultOnline(): // the office has attached no file, so the applicant must come after all
-		return come + " " + c.say("No file of it is available.")
+		return come + " " + c.tr("No file of it is available.")
 	case c.LacksPostalAddress(): // nothing can be posted yet, and addressMessage asks for the address
-		return c.say("The result is ready.")
+		return c.tr("The result is ready.")
 	case c.Values()[procedure.ResultBy] == procedure.ResultByPost:
-		return c.say("The result is ready, and will be sent to you by post.")
+		return c.tr("The result is ready, and will be sent to you by post.")
 	default:
 		return come
 	}
@@ -158,9 +158,9 @@ func (c *Case) readyMessage() string {
 // mayIssueMoreFiles reports whether a move of the present state issues a document by name, as when the desk passes on
 // what other agencies have granted or refused in the parts of a case.
 func (c *Case) mayIssueMoreFiles() bool {
-	for _, move := range c.Machine.State(c.File.State).Moves {
-		for _, branch := range move.Branches {
-			if slices.ContainsFunc(slices.Concat(move.Issues, branch.Issues), procedure.IssuedDocument.IsAttachment) {
+	for _, transition := range c.Machine.State(c.File.State).Transitions {
+		for _, branch := range transition.Branches {
+			if slices.ContainsFunc(slices.Concat(transition.Issues, branch.Issues), procedure.IssuedDocument.IsAttachment) {
 				return true
 			}
 		}
@@ -174,23 +174,23 @@ func (c *Case) addressMessage() string {
 	case !c.LacksPostalAddress():
 		return ""
 	case c.isRefused():
-		return c.say("To get the written refusal by post, please give the desk your address.")
+		return c.tr("To get the written refusal by post, please give the desk your address.")
 	default:
-		return c.say("To get the result by post, please give the desk your address.")
+		return c.tr("To get the result by post, please give the desk your address.")
 	}
 }
 
 // reissueMessage warns against a decision that the office has withdrawn, since the applicant may have downloaded it.
 func (c *Case) reissueMessage() string {
-	isReissue := func(e casefile.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
-	return textIf(slices.ContainsFunc(casefile.WithoutTakenBack(c.Entries), isReissue),
-		c.say("The office has withdrawn the decision that it first issued, so do not use any copy of that one."))
+	isReissue := func(e journal.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
+	return textIf(slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), isReissue),
+		c.tr("The office has withdrawn the decision that it first issued, so do not use any copy of that one."))
 }
 
 // remedyMessage tells an applicant who was refused what they can do about it.
 func (c *Case) remedyMessage() string {
-	isRefusedNow := c.isRefused() && !c.History.Settled.IsZero()
-	return textIf(isRefusedNow, c.say("You may apply again, or complain about the refusal; the desk will tell you how."))
+	isRefusedNow := c.isRefused() && !c.History.Resolved.IsZero()
+	return textIf(isRefusedNow, c.tr("You may apply again, or complain about the refusal; the desk will tell you how."))
 }
 
 // LacksPostalAddress reports whether the applicant of an open case has chosen the post, and has left the address empty.
@@ -202,16 +202,16 @@ func (c *Case) LacksPostalAddress() bool {
 // onBehalfMessage tells the applicant of the last move that an officer made in their name, and how to object. It
 // returns "" if there is none that still matters.
 func (c *Case) onBehalfMessage() string {
-	moves := c.History.OnBehalf()
-	if len(moves) == 0 {
+	transitions := c.History.OnBehalf()
+	if len(transitions) == 0 {
 		return ""
 	}
 
-	last := moves[len(moves)-1]
+	last := transitions[len(transitions)-1]
 	if last.Outcome != c.File.Outcome { // the case has ended since, or was reopened
 		return ""
 	}
-	return c.say("An officer recorded «%s» on your behalf. If you did not ask for that, please tell the head of the desk.",
+	return c.tr("An officer recorded «%s» on your behalf. If you did not ask for that, please tell the head of the desk.",
 		c.Labels.Events[last.Event].In(c.Lang))
 }
 
@@ -220,9 +220,9 @@ func (c *Case) waitMessage() string {
 	waiting := c.FirstWaiting()
 	lacksDocuments := len(waiting.File.Lacks) > 0
 
-	message := c.say("The case is waiting for you: %s.", i18n.Uncapitalise(waiting.AskTitle()))
+	message := c.tr("The case is waiting for you: %s.", i18n.Uncapitalise(waiting.AskTitle()))
 	if lacksDocuments {
-		message = c.say("We need more from you before we can continue.")
+		message = c.tr("We need more from you before we can continue.")
 	}
 
 	due := waiting.AwaitedBy()
@@ -230,9 +230,9 @@ func (c *Case) waitMessage() string {
 	case due.IsZero():
 		return message
 	case lacksDocuments:
-		message += " " + c.say("Please supply what is missing by %s.", c.DueInWords(due))
+		message += " " + c.tr("Please supply what is missing by %s.", c.DueInWords(due))
 	default:
-		message += " " + c.say("Please do so by %s.", c.DueInWords(due))
+		message += " " + c.tr("Please do so by %s.", c.DueInWords(due))
 	}
 	return strings.TrimSpace(message + " " + c.expiryMessage(waiting))
 }
@@ -240,24 +240,24 @@ func (c *Case) waitMessage() string {
 // expiryMessage says what happens when the time runs out in waiting, which is the case or one of its Parts. It returns
 // "" if the expiry of the step triggers no move, if a condition decides what happens, or if the move leads to no state.
 func (c *Case) expiryMessage(waiting *Case) string {
-	moves := waiting.Machine.State(waiting.File.State).Moves
-	i := slices.IndexFunc(moves, func(move *procedure.Move) bool {
-		return move.After != nil && move.After.Kind == procedure.TriggerExpiry
+	transitions := waiting.Machine.State(waiting.File.State).Transitions
+	i := slices.IndexFunc(transitions, func(transition *procedure.Transition) bool {
+		return transition.After != nil && transition.After.Kind == procedure.TriggerExpiry
 	})
 	if i < 0 {
 		return ""
 	}
 
-	move, branch := moves[i], moves[i].Branches[0]
+	transition, branch := transitions[i], transitions[i].Branches[0]
 	switch {
-	case move.When != nil, branch.When != nil, branch.To == "":
+	case transition.When != nil, branch.When != nil, branch.To == "":
 		return ""
 	case waiting.Machine.State(branch.To).Outcome == "": // that state is not final
-		return c.say("After that, we will record «%s» and go on without your answer.", move.Title)
+		return c.tr("After that, we will record «%s» and go on without your answer.", transition.Title)
 	case waiting.File.ID == c.File.ID:
-		return c.say("Otherwise the case will be closed.")
+		return c.tr("Otherwise the case will be closed.")
 	default:
-		return c.say("Otherwise that part of the case will be closed.")
+		return c.tr("Otherwise that part of the case will be closed.")
 	}
 }
 
@@ -267,7 +267,7 @@ func (c *Case) AwaitedBy() time.Time {
 	if c.File.Wait != procedure.WaitsForApplicant {
 		return time.Time{}
 	}
-	return c.File.Visit.Due
+	return c.File.StepTimer.Due
 }
 
 // promiseMessage gives the promised date of a case that has one.
@@ -275,11 +275,11 @@ func (c *Case) promiseMessage(progress *Progress) string {
 	due := c.DueInWords(*progress.Promised)
 	switch {
 	case progress.IsLate:
-		return c.say("The result was due by %s, and is overdue.", due)
+		return c.tr("The result was due by %s, and is overdue.", due)
 	case progress.PromisedBefore != nil:
-		return c.say("The result is now due by %s.", due)
+		return c.tr("The result is now due by %s.", due)
 	default:
-		return c.say("The result is due by %s.", due)
+		return c.tr("The result is due by %s.", due)
 	}
 }
 
@@ -290,7 +290,7 @@ func (c *Case) DueInWords(due time.Time) string {
 
 // hasApologised reports whether the office has issued an apology for a delay, and it still stands.
 func (c *Case) hasApologised() bool {
-	return slices.ContainsFunc(c.entriesSinceReissue(), func(e casefile.Entry) bool {
+	return slices.ContainsFunc(c.entriesSinceReissue(), func(e journal.Entry) bool {
 		return slices.Contains(e.Issued, procedure.Apology)
 	})
 }

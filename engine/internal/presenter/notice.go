@@ -4,20 +4,20 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Notice returns the warning for the sender of the command that made an entry, or nil.
-func (c *Case) Notice(e *casefile.Entry) *string {
+func (c *Case) Notice(e *journal.Entry) *string {
 	switch e.Kind {
-	case casefile.CorrectionRequested:
+	case journal.CorrectionRequested:
 		if heads := c.confirmers(e.At); heads != "" {
-			return new(c.say("Nothing changes until %s confirms", heads))
+			return new(c.tr("Nothing changes until %s confirms", heads))
 		}
-	case casefile.Opened:
+	case journal.Opened:
 		return c.withReceiptNotice(c.openingNotice())
 	}
 	return nil
@@ -28,18 +28,18 @@ func (c *Case) Notice(e *casefile.Entry) *string {
 func (c *Case) ErasureNotice(districts []string) string {
 	var text string
 	if c.File.Parent.Case != "" {
-		text += c.say("The parent case is not changed. ")
+		text += c.tr("The parent case is not changed. ")
 	}
 	if len(c.File.Children) > 0 {
-		text += c.say("The data is also erased in this case's requests and child cases, unless they are in another database. ")
+		text += c.tr("The data is also erased in this case's requests and child cases, unless they are in another database. ")
 	}
 	if c.File.Follows != "" {
-		text += c.say("The earlier case that this one follows has its own copy; erase that too. ")
+		text += c.tr("The earlier case that this one follows has its own copy; erase that too. ")
 	}
 	if len(districts) > 0 {
-		text += c.say("The case was transferred or replaced, so a copy remains at %s; have it erased there too. ", strings.Join(districts, ", "))
+		text += c.tr("The case was transferred or replaced, so a copy remains at %s; have it erased there too. ", strings.Join(districts, ", "))
 	}
-	return text + c.say("Earlier backups still contain this data; delete or replace them too")
+	return text + c.tr("Earlier backups still contain this data; delete or replace them too")
 }
 
 // openingNotice warns that the time limits of a new case do not count from its opening, as in a backlog, or else
@@ -48,23 +48,23 @@ func (c *Case) openingNotice() *string {
 	zone := c.Calendar().Zone()
 	if pending := c.File.Pending; pending != nil {
 		from := view.FormatTime(pending.Stated, zone)
-		return new(c.say("The time limits will count from %s once %s confirms", from, c.confirmers(c.Now)))
+		return new(c.tr("The time limits will count from %s once %s confirms", from, c.confirmers(c.Now)))
 	}
 
 	voided := &c.File.Predecessor
 	if len(voided.Timers) > 0 {
-		return new(c.say("This case replaces a voided one, and takes over its time limits as they stood"))
+		return new(c.tr("This case replaces a voided one, and takes over its time limits as they stood"))
 	}
 	if voided.TakesOver(c.Calendar(), c.File.Opened) {
-		from := view.FormatTime(voided.Receipt, zone)
-		return new(c.say("This case replaces a voided one, so its time limits count from %s", from))
+		from := view.FormatTime(voided.ReceivedAt, zone)
+		return new(c.tr("This case replaces a voided one, so its time limits count from %s", from))
 	}
 
 	notice := orNull(procedure.ExpiryWarning(c.Machine, c.File.Opened, zone).In(c.Lang))
-	adoptedAtReceipt := c.Register.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
+	adoptedAtReceipt := c.ConfigLog.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {
-		notice = extendNotice(notice, c.say("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came. If they have not come yet, correct it to this opening, and record the request today. If the case was already posted, void it and finish it on paper, because the posting would be repeated"))
+		notice = extendNotice(notice, c.tr("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came. If they have not come yet, correct it to this opening, and record the request today. If the case was already posted, void it and finish it on paper, because the posting would be repeated"))
 	}
 	return notice
 }
@@ -74,13 +74,13 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Predecessor.Outcome != procedure.Cancelled {
 		return notice
 	}
-	if c.File.Predecessor.Receipt.IsZero() {
-		notice = extendNotice(notice, c.say("This case does not take over the time limits of the earlier one"))
+	if c.File.Predecessor.ReceivedAt.IsZero() {
+		notice = extendNotice(notice, c.tr("This case does not take over the time limits of the earlier one"))
 	}
 	if c.File.Origin.Case != "" {
-		return extendNotice(notice, c.say("The applicant keeps the first receipt, whose number and code still work"))
+		return extendNotice(notice, c.tr("The applicant keeps the first receipt, whose number and code still work"))
 	}
-	return extendNotice(notice, c.say("The applicant needs the new receipt: the earlier one does not lead to this case"))
+	return extendNotice(notice, c.tr("The applicant needs the new receipt: the earlier one does not lead to this case"))
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
@@ -90,14 +90,14 @@ func (c *Case) WithCalendarNotice(notice *string) *string {
 	}
 
 	last := c.Calendar().Zone().FormatDate(c.Calendar().Data().To)
-	text := c.say("A time limit has no due date yet, because the calendar ends on %s; ask an administrator to load a longer one", last)
+	text := c.tr("A time limit has no due date yet, because the calendar ends on %s; ask an administrator to load a longer one", last)
 	return extendNotice(notice, text)
 }
 
 // WithVoidedNotice adds to the notice of a replay, which may be nil, that the case has been voided since.
 func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 	if isFollowed {
-		return extendNotice(notice, c.say("This case has since been voided, and another case follows it"))
+		return extendNotice(notice, c.tr("This case has since been voided, and another case follows it"))
 	}
 
 	name := cmp.Or(c.File.Key, c.Number)

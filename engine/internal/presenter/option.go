@@ -5,34 +5,36 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // Options describes what can be done to the case, in the order of the procedure's file. Moves
 // that lead onward come first, and built-in events last.
-func (c *Case) Options(options []casefile.Option) []view.Option {
-	moves := c.Definition.Everywhere
+func (c *Case) Options(options []decider.Option) []view.Option {
+	transitions := c.Definition.Everywhere
 	states := c.Definition.States
 	// A case that is not opened yet is in no state, and so has no moves of a state.
 	if i := slices.IndexFunc(states, func(s procedure.StateDef) bool { return s.Name == c.File.State }); i >= 0 {
-		moves = slices.Concat(states[i].Moves, moves)
+		transitions = slices.Concat(states[i].Transitions, transitions)
 	}
-	moveIndex := func(event string) int { // len(moves) for an event that is none of these moves
-		return indexOrLen(moves, func(move procedure.MoveDef) bool { return move.Event == event })
+	transitionIndex := func(event string) int { // len(moves) for an event that is none of these moves
+		return indexOrLen(transitions, func(transition procedure.TransitionDef) bool { return transition.Event == event })
 	}
 
-	docs := mapSlice(options, func(option casefile.Option) view.Option {
-		i := moveIndex(option.Event)
+	docs := mapSlice(options, func(option decider.Option) view.Option {
+		i := transitionIndex(option.Event)
 		var needs []procedure.Need // they only give the order of the form's fields
 		switch {
-		case i < len(moves):
-			needs = withBranchNeeds(moves[i].Needs, &moves[i])
+		case i < len(transitions):
+			needs = withBranchNeeds(transitions[i].Needs, &transitions[i])
 		case option.Event == procedure.OpenEvent:
 			needs = c.openingNeeds()
-		case option.Event == casefile.EventCorrect:
+		case option.Event == journal.EventCorrect:
 			// A correction has the fields in the order of the opening, but its reason comes after them.
 			isReason := func(need procedure.Need) bool { return need.Name == procedure.NeedReason }
 			needs = slices.DeleteFunc(slices.Clone(c.openingNeeds()), isReason)
@@ -41,7 +43,7 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 		doc := c.option(&option, needs)
 		// A step whose first move issues a refusal is taken to carry out what was proposed before it, so that form
 		// starts with the proposed reason, if any. Any other move that refuses is left to give a reason of its own.
-		if option.Move != nil && i == 0 && issuesRefusal(option.Move) {
+		if option.Transition != nil && i == 0 && issuesRefusal(option.Transition) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}
 		return doc
@@ -49,9 +51,9 @@ func (c *Case) Options(options []casefile.Option) []view.Option {
 
 	rank := func(o *view.Option) int {
 		if o.Onward {
-			return moveIndex(o.Event)
+			return transitionIndex(o.Event)
 		}
-		return len(moves) + 1 + moveIndex(o.Event)
+		return len(transitions) + 1 + transitionIndex(o.Event)
 	}
 	slices.SortStableFunc(docs, func(a, b view.Option) int { return cmp.Compare(rank(&a), rank(&b)) })
 	return docs
@@ -67,15 +69,15 @@ func (c *Case) openingNeeds() []procedure.Need {
 	return withBranchNeeds(needs, c.Definition.Open)
 }
 
-func withBranchNeeds(needs []procedure.Need, mv *procedure.MoveDef) []procedure.Need {
-	for _, b := range mv.Choose {
+func withBranchNeeds(needs []procedure.Need, trans *procedure.TransitionDef) []procedure.Need {
+	for _, b := range trans.Choose {
 		needs = slices.Concat(needs, b.Needs)
 	}
 	return needs
 }
 
 // option describes one option, with the fields of its form in the order of needs.
-func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
+func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 	doc := view.Option{
 		Event:    o.Event,
 		Title:    o.Title.In(c.Lang),
@@ -95,11 +97,11 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 	if o.Preview != nil { // only a correction, or the answer to a request for one, has a preview
 		doc.Preview = c.preview(o)
 	}
-	if o.Move != nil { // a built-in event has no move
-		c.classify(&doc, o.Move)
+	if o.Transition != nil { // a built-in event has no move
+		c.classify(&doc, o.Transition)
 	}
 	// The officers and rulings to choose from are found in History. Without it, the form does not get them.
-	if casefile.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
+	if decider.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
 		c.addRulingChoices(&doc)
 	}
 	return doc
@@ -107,11 +109,11 @@ func (c *Case) option(o *casefile.Option, needs []procedure.Need) view.Option {
 
 // classify says in doc what kind of move an option is: whether it leads onward, apologises or asks for documents
 // again, and in which states it would end the case without a result.
-func (c *Case) classify(doc *view.Option, move *procedure.Move) {
+func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 	needs := func(name string) bool {
-		return slices.ContainsFunc(move.Needs, func(need procedure.Need) bool { return need.Name == name })
+		return slices.ContainsFunc(transition.Needs, func(need procedure.Need) bool { return need.Name == name })
 	}
-	doc.IsApology = slices.Contains(move.Issues, procedure.Apology)
+	doc.IsApology = slices.Contains(transition.Issues, procedure.Apology)
 
 	// The national portal counts a second request for documents as late, so the form warns of an earlier one. A case
 	// that is described without its History gets no such warning.
@@ -123,8 +125,8 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 	}
 
 	canSucceed := false // a branch leaves the case open or gives it a result
-	for i := range move.Branches {
-		branch := &move.Branches[i]
+	for i := range transition.Branches {
+		branch := &transition.Branches[i]
 		// This branch refuses the command, so it leads nowhere.
 		if !branch.Refuse.IsZero() {
 			continue
@@ -136,7 +138,7 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 			doc.Ends = append(doc.Ends, to.Title.In(c.Lang))
 		}
 		canSucceed = canSucceed || !fails
-		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), move, branch)
+		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), transition, branch)
 	}
 
 	// Ends makes the pages warn before the move. That is only for a move that is certain to end the case without a
@@ -148,48 +150,48 @@ func (c *Case) classify(doc *view.Option, move *procedure.Move) {
 }
 
 // issuesRefusal reports whether a move, or one of its branches, issues a refusal.
-func issuesRefusal(move *procedure.Move) bool {
-	if slices.Contains(move.Issues, procedure.Refusal) {
+func issuesRefusal(transition *procedure.Transition) bool {
+	if slices.Contains(transition.Issues, procedure.Refusal) {
 		return true
 	}
-	return slices.ContainsFunc(move.Branches, func(b procedure.Branch) bool {
+	return slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool {
 		return slices.Contains(b.Issues, procedure.Refusal)
 	})
 }
 
 // actorTitle returns the title for an element of Option.By.
-func (c *Case) actorTitle(option *casefile.Option, by string) string {
+func (c *Case) actorTitle(option *decider.Option, by string) string {
 	switch role := c.Machine.Role(by); {
 	// By lists roles only for a move or a resumption. For any other built-in command it names one of the actors below,
 	// even if the procedure has a role of the same name, such as "head".
-	case role != nil && (option.Move != nil || option.Event == casefile.EventResume):
+	case role != nil && (option.Transition != nil || option.Event == journal.EventResume):
 		return role.Title.In(c.Lang)
 	case by == procedure.ByApplicant:
-		return c.say("the applicant")
+		return c.tr("the applicant")
 	case by == procedure.ByParent:
-		return c.say("the parent case")
+		return c.tr("the parent case")
 	case by == procedure.ByProgram:
-		return c.say("a program")
-	case by == casefile.ByOfficer:
-		return c.say("any officer of the procedure")
-	case by == casefile.ByReceiver:
-		return c.say("the receiving unit")
-	case by == casefile.ByReader:
-		return c.say("a reader of the case")
-	case by == casefile.ByMaker:
-		return c.say("the person who made the move")
-	case by == casefile.ByRespondent:
-		return c.say("whom the finding concerns")
-	case by == casefile.ByLeader:
-		return c.say("a head of or above a unit that held the case")
-	case by == casefile.ByHead:
-		return c.say("the head of the holding unit")
+		return c.tr("a program")
+	case by == decider.ByOfficer:
+		return c.tr("any officer of the procedure")
+	case by == decider.ByReceiver:
+		return c.tr("the receiving unit")
+	case by == decider.ByReader:
+		return c.tr("a reader of the case")
+	case by == decider.ByMaker:
+		return c.tr("the person who made the move")
+	case by == decider.ByRespondent:
+		return c.tr("whom the finding concerns")
+	case by == decider.ByLeader:
+		return c.tr("a head of or above a unit that held the case")
+	case by == decider.ByHead:
+		return c.tr("the head of the holding unit")
 	// What remains is the holder. Once the case is locked to an officer, their colleagues cannot work on it, and a
 	// release is about the officer who has the case, so these name the officer and not the unit.
-	case c.File.Holder.IsLocked(), option.Event == casefile.EventRelease:
-		return c.say("the holder: ") + c.officer(c.File.Holder.Officer)
+	case c.File.Assignee.IsLocked(), option.Event == journal.EventRelease:
+		return c.tr("the holder: ") + c.officer(c.File.Assignee.Officer)
 	}
-	return c.say("the holding unit")
+	return c.tr("the holding unit")
 }
 
 // Refusal describes why a command is not possible.

@@ -33,7 +33,7 @@ func (c *Case) NeedsApplicant() bool {
 	if !MayNeedApplicant(c.File) {
 		return false
 	}
-	if len(c.File.Lacks) > 0 || c.History.Settled.IsZero() {
+	if len(c.File.Lacks) > 0 || c.History.Resolved.IsZero() {
 		return true
 	}
 
@@ -42,8 +42,10 @@ func (c *Case) NeedsApplicant() bool {
 
 // asksBeforeHandOver reports whether the applicant has to pay or answer in a state in which no office owes work.
 func asksBeforeHandOver(m *procedure.Machine, state *procedure.State) bool {
-	leadsOn := func(move *procedure.Move) bool { return isByApplicant(move) && m.NextOpenState(move) != nil }
-	return state.NationalStatus.NeedsApplicant() || state.IsPayment() || slices.ContainsFunc(state.Moves, leadsOn)
+	leadsOn := func(transition *procedure.Transition) bool {
+		return isByApplicant(transition) && m.NextOpenState(transition) != nil
+	}
+	return state.NationalStatus.NeedsApplicant() || state.IsPayment() || slices.ContainsFunc(state.Transitions, leadsOn)
 }
 
 // FirstWaiting returns the case whose wait the applicant is shown: the first of [Case.Asking], or else the case

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -16,7 +16,7 @@ import (
 // NameAt returns the name that an officer had at an instant, or "" if it is unknown or was erased.
 func (d *District) NameAt(officer string, at time.Time) string {
 	if stored, ok := d.Names.Histories[officer]; ok {
-		return d.Register.NameAt(officer, stored, at)
+		return d.ConfigLog.NameAt(officer, stored, at)
 	}
 
 	// An officer of the district that took the case in is "district:id". That district knows their earlier names.
@@ -35,7 +35,7 @@ func (d *District) OfficerAt(officer string, at time.Time) string {
 
 // present returns an instant at which the whole register is in force. For a query about the past, the register ends
 // at the query's time, whereas Names has today's names.
-func (d *District) present() time.Time { return d.Register.At.Add(calendar.Tick) }
+func (d *District) present() time.Time { return d.ConfigLog.At.Add(calendar.Tick) }
 
 // officer returns the present name of an officer, or their id.
 func (d *District) officer(id string) string { return d.OfficerAt(id, d.present()) }
@@ -43,7 +43,7 @@ func (d *District) officer(id string) string { return d.OfficerAt(id, d.present(
 // UnitTitleAt returns the title that a unit of the lineage had at an instant. If the unit did not exist yet, it
 // returns the latest title.
 func (d *District) UnitTitleAt(id string, at time.Time) string {
-	unit := d.Register.Timeline.UnitAt(id, at)
+	unit := d.ConfigLog.Timeline.UnitAt(id, at)
 	for i := 0; unit == nil && i < len(d.Continued); i++ {
 		unit = d.Continued[i].Timeline.UnitAt(id, at)
 	}
@@ -54,9 +54,9 @@ func (d *District) UnitTitleAt(id string, at time.Time) string {
 	return unit.Title.In(d.Lang)
 }
 
-// holderAt describes a holder by the names in force at an instant.
-func (d *District) holderAt(h casefile.Holder, at time.Time) view.Holder {
-	return view.Holder{
+// assigneeAt describes a holder by the names in force at an instant.
+func (d *District) assigneeAt(h journal.Assignee, at time.Time) view.Assignee {
+	return view.Assignee{
 		Unit:         h.Unit,
 		UnitTitle:    d.UnitTitleAt(h.Unit, at),
 		Role:         h.Role,

@@ -70,7 +70,7 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 		return nil, nil
 	}
 
-	past, err := history.Of(c.Register, c.Machine, c.Entries, end, c.Former...)
+	past, err := history.Of(c.ConfigLog, c.Machine, c.Entries, end, c.Former...)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	}
 	past.CorrectInHindsight(history.HindsightAfter(c.Entries, end))
 
-	found := finding.Find(c.Register, past)
+	found := finding.Find(c.ConfigLog, past)
 	// A voided case's replacement takes over its time, so some findings, such as that of lateness, are dropped here.
 	if c.Replacement != finding.NotReplaced {
 		found = finding.Replaced(found)

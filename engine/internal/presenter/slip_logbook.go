@@ -42,12 +42,12 @@ func (c *Case) LogbookRow() view.SlipCase {
 		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
 		// A case that was withdrawn or has lapsed has no date of a decision, so the note says when it ended.
 		if row.Decided == "" {
-			ending += ", " + day(c.File.Visit.Stopped)
+			ending += ", " + day(c.File.StepTimer.Stopped)
 		}
 		row.Notes = []string{ending}
 	} else if c.Ending().IsRefusal {
 		// A refusal that awaits collection leaves the case open, and its date in Decided would pass for a result's.
-		row.Notes = []string{c.say("Refused")}
+		row.Notes = []string{c.tr("Refused")}
 	}
 
 	// Of the remaining values, the logbook records only the result's number, and how it was handed over and paid for.

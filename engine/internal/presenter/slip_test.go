@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -31,17 +31,17 @@ func TestAFormIsThatOfTheDayOfReceipt(t *testing.T) {
 }
 
 func TestAReceiptListsOnlyDocumentsThatWereHandedIn(t *testing.T) {
-	with := func(kind casefile.Kind, name string) history.Entry {
-		return history.Entry{Entry: &casefile.Entry{Kind: kind, Documents: []casefile.Document{{Name: name}}}}
+	with := func(kind journal.Kind, name string) history.Entry {
+		return history.Entry{Entry: &journal.Entry{Kind: kind, Documents: []journal.Document{{Name: name}}}}
 	}
 	titles := map[string]i18n.Text{"form": i18n.Verbatim("Form"), "map": i18n.Verbatim("Map")}
 	c := &Case{District: &District{Lang: i18n.EN}, Labels: &Labels{Documents: titles}}
 
 	got := c.titlesOfDocumentsIn([]history.Entry{
-		with(casefile.Opened, "form"),
-		with(casefile.Erased, procedure.Phone),
-		with(casefile.CorrectionRequested, "deed"),
-		with(casefile.Corrected, "map"),
+		with(journal.Opened, "form"),
+		with(journal.Erased, procedure.Phone),
+		with(journal.CorrectionRequested, "deed"),
+		with(journal.Corrected, "map"),
 	})
 	if want := []string{"Form", "Map"}; !slices.Equal(got, want) {
 		t.Errorf("the receipt lists %q, want %q", got, want)
@@ -49,10 +49,10 @@ func TestAReceiptListsOnlyDocumentsThatWereHandedIn(t *testing.T) {
 }
 
 func TestAProposedNumberDoesNotReviveAWithdrawnOne(t *testing.T) {
-	for kind, want := range map[casefile.Kind]bool{casefile.CorrectionRequested: true, casefile.Corrected: false} {
+	for kind, want := range map[journal.Kind]bool{journal.CorrectionRequested: true, journal.Corrected: false} {
 		c := &Case{History: &history.History{Entries: []history.Entry{
-			{Entry: &casefile.Entry{Kind: casefile.Moved}, Reissues: true},
-			{Entry: &casefile.Entry{Kind: kind, Data: []casefile.Datum{{Name: procedure.ResultNumber}}}},
+			{Entry: &journal.Entry{Kind: journal.Moved}, Reissues: true},
+			{Entry: &journal.Entry{Kind: kind, Data: []journal.FieldValue{{Name: procedure.ResultNumber}}}},
 		}}}
 		if got := c.hasWithdrawnNumber(); got != want {
 			t.Errorf("after an entry of the kind %q, the number is withdrawn: %t", kind, got)

@@ -17,7 +17,7 @@ import (
 func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	hist := c.History
 	handed := c.caseAtSeq(to.Seq - 1)
-	due := hist.DueOf(&handed.Visit)
+	due := hist.DueOf(&handed.StepTimer)
 	// Time that was granted after a punctual handover does not make it any earlier.
 	if corrected := c.correctedStepDue(to.Seq - 1); isPast(due, to.At) || isPast(corrected, to.At) {
 		due = corrected
@@ -32,19 +32,19 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 
 	// Only its expiry still shows a late step that a reopening has undone.
 	hasLateStep := slices.ContainsFunc(hist.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
-		return e.IsOverdue() && e.Deadline.Timer == sla.Step && hasMissed(hist.Expiry(&e).Deadline.Due)
+		return e.IsOverdue() && e.Deadline.Timer == sla.StepTimer && hasMissed(hist.Expiry(&e).Deadline.Due)
 	})
 	isPastDue := hasMissed(due)
 
 	switch {
-	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.keptBeyondAllowance(from, to):
-		return c.say("prescribed::Late")
+	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.keptBeyondBudget(from, to):
+		return c.tr("prescribed::Late")
 	case due.IsZero(), isPastDue: // the limit of a wait is somebody else's
 		return ""
 	case isReceivedOverdue, hist.Calendar.DueDate(due) == hist.Calendar.DateOf(to.At):
-		return c.say("On time")
+		return c.tr("On time")
 	}
-	return c.say("Early")
+	return c.tr("Early")
 }
 
 // wasReceivedOverdue reports whether a unit got the case from another in a step that was overdue already.
@@ -53,28 +53,28 @@ func (c *Case) wasReceivedOverdue(period *history.HoldingPeriod) bool {
 	return !isOpening && isAtWork(c.caseAtSeq(period.Seq)) && isPast(c.correctedStepDue(period.Seq), period.At)
 }
 
-// keptBeyondAllowance reports whether a unit would have been late in the step that it received, even if the whole
+// keptBeyondBudget reports whether a unit would have been late in the step that it received, even if the whole
 // allowance of that step had begun only then.
-func (c *Case) keptBeyondAllowance(from, to *history.HoldingPeriod) bool {
+func (c *Case) keptBeyondBudget(from, to *history.HoldingPeriod) bool {
 	last := c.lastOfVisit(from.Seq, to.Seq-1)
-	step := &c.caseAtSeq(last).Visit
+	step := &c.caseAtSeq(last).StepTimer
 	left := cmp.Or(step.Stopped, c.History.Entries[last].EffectiveAt())
 	if !isPast(c.correctedStepDue(last), left) { // it was extended
 		return false
 	}
 
 	counter := sla.Counter{Calendar: c.History.Calendar}
-	allowance := cmp.Or(step.Balance.Whole, step.Limit)
-	if allowance.Until != "" {
+	budget := cmp.Or(step.Balance.Whole, step.Limit)
+	if budget.Until != "" {
 		minutes := max(counter.WorkingMinutes(step.Started, step.Due), 1)
-		allowance = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}}
+		budget = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}}
 	}
 
 	pauses := slices.Clone(sla.PausesAfter(step.Pauses, from.At))
 	if len(pauses) > 0 {
 		pauses[0].From = calendar.Later(pauses[0].From, from.At)
 	}
-	due, _ := counter.LimitDue(allowance, from.At, pauses) // zero after an error, which blames nobody
+	due, _ := counter.LimitDue(budget, from.At, pauses) // zero after an error, which blames nobody
 	return isPast(due, left)
 }
 
@@ -82,7 +82,7 @@ func (c *Case) keptBeyondAllowance(from, to *history.HoldingPeriod) bool {
 // does not move a date that was missed.
 func (c *Case) correctedStepDue(seq int64) time.Time {
 	last := c.lastOfVisit(seq, int64(len(c.History.Entries)))
-	step := c.caseAtSeq(last).Visit
+	step := c.caseAtSeq(last).StepTimer
 	if past := step.PastLimitOf(step.Run, seq); past != nil {
 		step.Due = past.Due
 	}
@@ -91,8 +91,8 @@ func (c *Case) correctedStepDue(seq int64) time.Time {
 
 // lastOfVisit returns the last entry, up to latest, after which the case was still in the same visit as after seq.
 func (c *Case) lastOfVisit(seq, latest int64) int64 {
-	run := c.caseAtSeq(seq).Visit.Run
-	for seq < latest && c.caseAtSeq(seq+1).Visit.Run == run {
+	run := c.caseAtSeq(seq).StepTimer.Run
+	for seq < latest && c.caseAtSeq(seq+1).StepTimer.Run == run {
 		seq++
 	}
 	return min(seq, latest)

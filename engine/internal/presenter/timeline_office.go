@@ -2,14 +2,14 @@ package presenter
 
 import (
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // addStayAtOffice adds to the timeline a span in which another office had the request for the case's steps. It draws
 // those steps in the lanes of that office's units, or else one bar in a lane for the whole office. before is the
 // previous span that was drawn, or nil.
-func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
+func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
 	var segments []view.TimelineSegment
 	for _, request := range b.shown.StepsRequestsIn(stay) {
 		// A request that cannot be read has no steps to show, and those of a confidential one are not shown with an
@@ -39,11 +39,11 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *account.Span) {
 
 // officeSteps returns the parts of a request's steps that lie within a span of its case. The request must have an
 // Account.
-func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Span) (segments []view.TimelineSegment) {
-	for i := range request.Account.Spans {
-		step := &request.Account.Spans[i]
+func (b *timelineBuilder) officeSteps(request *attribution.Request, stay *attribution.Span) (segments []view.TimelineSegment) {
+	for i := range request.Breakdown.Spans {
+		step := &request.Breakdown.Spans[i]
 		from := calendar.Later(step.From, stay.From)
-		to := calendar.Sooner(step.To, stay.To)
+		to := calendar.Earliest(step.To, stay.To)
 		// The step may lie outside this span. And in a gap, such as the time until a wrong answer was reopened, the
 		// request was in no step.
 		if !from.Before(to) || step.Visit == nil {
@@ -51,13 +51,13 @@ func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Sp
 		}
 
 		// The lane is that of the unit that had the step. The party would also show the office's vacancies and rulings.
-		unit := account.Party{Kind: account.UnitParty, District: request.District, Unit: step.Holder.Unit}
+		unit := attribution.Party{Kind: attribution.UnitParty, District: request.District, Unit: step.Assignee.Unit}
 		lane := b.laneOf(laneKey{party: unit, isAsked: true}, to)
 		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Title: b.c.stepTitle(step)}
 
 		// A suspension has no row. The step may have gone over its time only after this part, which is then not marked.
 		// If it never did, OverAt is zero, and so marks nothing.
-		if row := request.Account.RowOf(step); row != nil && row.OverAt.Before(to) {
+		if row := request.Breakdown.RowOf(step); row != nil && row.OverAt.Before(to) {
 			segment.OverAt = row.OverAt
 		}
 		segments = append(segments, segment)
@@ -66,6 +66,6 @@ func (b *timelineBuilder) officeSteps(request *account.Request, stay *account.Sp
 }
 
 // officeOfSpan names the other office at which the case was in a span of a visit.
-func (c *Case) officeOfSpan(span *account.Span) string {
-	return c.officeLabel(span.Holder.Office, span.Visit.Machine, c.History)
+func (c *Case) officeOfSpan(span *attribution.Span) string {
+	return c.officeLabel(span.Assignee.Office, span.Visit.Machine, c.History)
 }

@@ -5,21 +5,22 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func TestAWaitIsDrawnByWhatTheCaseWaitedFor(t *testing.T) {
 	for wait, want := range map[procedure.WaitsFor]view.SegmentKind{
-		casefile.WaitSuspended:      view.SegmentPaused,
+		journal.WaitSuspended:       view.SegmentPaused,
 		procedure.WaitsForApplicant: view.SegmentPaused,
 		procedure.WaitsForDate:      view.SegmentPaused,
 		procedure.WaitsForChild:     view.SegmentWaiting,
-		casefile.WaitParent:         view.SegmentWaiting,
+		journal.WaitParent:          view.SegmentWaiting,
 	} {
-		if got := segmentKind(&account.Span{Wait: string(wait)}); got != want {
+		if got := segmentKind(&attribution.Span{Wait: string(wait)}); got != want {
 			t.Errorf("a wait for %q has the kind %d, want %d", wait, got, want)
 		}
 	}
@@ -28,13 +29,13 @@ func TestAWaitIsDrawnByWhatTheCaseWaitedFor(t *testing.T) {
 func TestARequestThatCouldNotBeOpenedWasNotRecalled(t *testing.T) {
 	for endState, want := range map[string]string{"": "Not taken", "recalled": "Recalled"} {
 		child := casefile.Child{
-			ID: "opinion", Procedure: "permit--fire", AtDesk: casefile.OfficeUnbound,
+			ID: "opinion", Procedure: "permit--fire", AtDesk: journal.OfficeUnbound,
 			EndedSeq: 2, EndState: endState, Outcome: procedure.Cancelled,
 		}
 		past := &history.History{Case: &casefile.Case{Children: []casefile.Child{child}}}
 		builder := timelineBuilder{c: &Case{District: &District{Lang: i18n.EN}, History: past}}
 
-		request := &account.Request{ChildRequest: &casefile.ChildRequest{ID: child.ID}}
+		request := &attribution.Request{ChildRequest: &journal.ChildRequest{ID: child.ID}}
 		if got := builder.requestStatus(request); got != want {
 			t.Errorf("a request that was cancelled in the state %q is %q, want %q", endState, got, want)
 		}

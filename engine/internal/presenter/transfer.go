@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -17,20 +17,20 @@ func (c *Case) Arrival() string {
 		return ""
 	}
 
-	text := c.say("Transferred here")
+	text := c.tr("Transferred here")
 	if reason := c.PrivateValue(procedure.NeedReason, c.Entries[0].Reason); len(reason) > 0 {
 		text += ": “" + string(reason) + "”"
 	}
-	if promise := c.History.FirstPromise(); promise != nil {
-		text += ". " + c.say("First promise: %s", c.FormatDue(promise.Due))
+	if promise := c.History.OriginalDue(); promise != nil {
+		text += ". " + c.tr("First promise: %s", c.FormatDue(promise.Due))
 	}
 	return text
 }
 
 // TransferWarning tells the sender of a transfer where the case has gone, and what is left to do.
 func (c *Case) TransferWarning(to view.LinkedCase) string {
-	number := cmp.Or(to.Number, c.say("its number is not known yet"))
-	return c.say("Transferred to %s, %s. This is final; print the slip «%s» for the applicant",
+	number := cmp.Or(to.Number, c.tr("its number is not known yet"))
+	return c.tr("Transferred to %s, %s. This is final; print the slip «%s» for the applicant",
 		to.DistrictTitle, number, string(view.SlipTransfer))
 }
 
@@ -41,7 +41,7 @@ func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
 	transfer := c.lastTransfer()
 
 	form, _ := c.formOf(view.SlipTransfer, cal.DateOf(c.File.Opened))
-	form.Title = c.say("Notice of transfer")
+	form.Title = c.tr("Notice of transfer")
 
 	slip := view.Slip{
 		SlipForm:      form,
@@ -53,7 +53,7 @@ func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
 		Day:           c.slipDay(cal.DateOf(transfer.At)),
 		TransferredTo: to.DistrictTitle + textIf(to.Number != "", ", "+to.Number),
 	}
-	if promise := c.History.FirstPromise(); promise != nil {
+	if promise := c.History.OriginalDue(); promise != nil {
 		slip.Before = c.slipDue(cal, promise.Due)
 	}
 	c.addIssuer(&slip, transfer)
@@ -63,7 +63,7 @@ func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
 // lastTransfer returns the latest entry that transferred the case, or nil.
 func (c *Case) lastTransfer() *history.Entry {
 	for i, e := range slices.Backward(c.History.Entries) {
-		if e.Kind == casefile.Transferred {
+		if e.Kind == journal.Transferred {
 			return &c.History.Entries[i]
 		}
 	}

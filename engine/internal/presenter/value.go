@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -15,25 +15,25 @@ import (
 func (c *Case) Values() map[string]string {
 	values := map[string]string{}
 	for i := range c.File.Data {
-		datum := &c.File.Data[i]
-		if text, isKnown := c.textOfDatum(datum); isKnown {
-			values[datum.Name] = text
+		fieldValue := &c.File.Data[i]
+		if text, isKnown := c.textOfFieldValue(fieldValue); isKnown {
+			values[fieldValue.Name] = text
 		}
 	}
 	return values
 }
 
-// textOfDatum writes a value as a command gives it. isKnown is false for a personal value that is not in Private.
-func (c *Case) textOfDatum(datum *casefile.Datum) (text string, isKnown bool) {
-	if datum.Commitment.IsZero() {
-		return datum.Input().Text, true
+// textOfFieldValue writes a value as a command gives it. isKnown is false for a personal value that is not in Private.
+func (c *Case) textOfFieldValue(fieldValue *journal.FieldValue) (text string, isKnown bool) {
+	if fieldValue.Commitment.IsZero() {
+		return fieldValue.Input().Text, true
 	}
-	value := c.PrivateValue(datum.Name, datum.Commitment)
+	value := c.PrivateValue(fieldValue.Name, fieldValue.Commitment)
 	return string(value), value != nil
 }
 
 // PrivateValue returns the value of that name behind a commitment, or nil.
-func (c *Case) PrivateValue(name string, commitment casefile.Commitment) []byte {
+func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
 	for _, p := range c.Private {
 		if p.Name == name && len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == commitment {
 			return p.Value
@@ -46,17 +46,17 @@ func (c *Case) PrivateValue(name string, commitment casefile.Commitment) []byte 
 func (c *Case) fields(values map[string]string) []view.Value {
 	var list []view.Value
 	for i := range c.File.Data {
-		datum := &c.File.Data[i]
-		value, ok := values[datum.Name]
+		fieldValue := &c.File.Data[i]
+		value, ok := values[fieldValue.Name]
 		if !ok { // the caller left it out, or it is personal and was erased or not read for this reader
 			continue
 		}
 
 		list = append(list, view.Value{
-			Name:       datum.Name,
-			Title:      c.title(c.Labels.Data, datum.Name),
-			Value:      c.written(datum.Name, value),
-			IsPersonal: !datum.Commitment.IsZero(),
+			Name:       fieldValue.Name,
+			Title:      c.title(c.Labels.Data, fieldValue.Name),
+			Value:      c.written(fieldValue.Name, value),
+			IsPersonal: !fieldValue.Commitment.IsZero(),
 		})
 	}
 
@@ -74,17 +74,17 @@ func (c *Case) ListedValues() []view.ListedValue {
 	applicantField := c.ApplicantField()
 	list := make([]view.ListedValue, len(c.File.Data))
 	for i := range c.File.Data {
-		datum := &c.File.Data[i]
-		text, isKnown := c.textOfDatum(datum)
+		fieldValue := &c.File.Data[i]
+		text, isKnown := c.textOfFieldValue(fieldValue)
 		list[i] = view.ListedValue{
-			Name:        datum.Name,
-			Title:       c.title(c.Labels.Data, datum.Name),
-			IsApplicant: datum.Name == applicantField,
+			Name:        fieldValue.Name,
+			Title:       c.title(c.Labels.Data, fieldValue.Name),
+			IsApplicant: fieldValue.Name == applicantField,
 			IsHidden:    !isKnown && !c.IsReadable,
 			IsErased:    !isKnown && c.IsReadable,
 		}
 		if isKnown {
-			list[i].Text = c.written(datum.Name, text)
+			list[i].Text = c.written(fieldValue.Name, text)
 		}
 	}
 	return list
@@ -104,7 +104,7 @@ func (c *Case) ApplicantNumberField() string {
 // Applicant returns the name of the applicant, or "" if it is not in Private.
 func (c *Case) Applicant() string {
 	field := c.ApplicantField()
-	if i := slices.IndexFunc(c.File.Data, func(d casefile.Datum) bool { return d.Name == field }); i >= 0 {
+	if i := slices.IndexFunc(c.File.Data, func(d journal.FieldValue) bool { return d.Name == field }); i >= 0 {
 		return string(c.PrivateValue(field, c.File.Data[i].Commitment))
 	}
 	return ""

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -22,40 +22,40 @@ func (c *Case) IsMeasuredIn(first, last calendar.Date) bool {
 	return isOpenInPeriod || isInPeriod(c.CountsOn())
 }
 
-// Move is a change of state, as a process map counts it. From is "" for an opening.
-type Move struct {
+// Transition is a change of state, as a process map counts it. From is "" for an opening.
+type Transition struct {
 	From, To  string // the names of the states
 	SendsBack bool   // the move is a return
 }
 
-// Moves returns the opening of a case and its moves to other states. As in its account, the states have the names
+// Transitions returns the opening of a case and its moves to other states. As in its account, the states have the names
 // that its migrations have given them. A move that was taken back is not in a history. It needs History.
-func (c *Case) Moves() []Move {
+func (c *Case) Transitions() []Transition {
 	h := c.History
-	var moves []Move
+	var transitions []Transition
 	for i := range h.Entries {
 		entry := &h.Entries[i]
 		if migration := entry.Migration; migration != nil {
-			for j := range moves {
-				moves[j].From = migration.States.Rename(moves[j].From)
-				moves[j].To = migration.States.Rename(moves[j].To)
+			for j := range transitions {
+				transitions[j].From = migration.States.Rename(transitions[j].From)
+				transitions[j].To = migration.States.Rename(transitions[j].To)
 			}
 		}
 
 		stays := entry.To == "" || entry.To == entry.Before.State
 		if entry.Kind.ChangesState() && !stays {
-			moves = append(moves, Move{From: entry.Before.State, To: entry.To, SendsBack: isReturn(entry)})
+			transitions = append(transitions, Transition{From: entry.Before.State, To: entry.To, SendsBack: isReturn(entry)})
 		}
 	}
-	return moves
+	return transitions
 }
 
-// HasMove reports whether one of some moves fits ReportFilter.From, ReportFilter.To and ReportFilter.SentBack.
-func HasMove(moves []Move, query *view.Query) bool {
-	return slices.ContainsFunc(moves, func(move Move) bool {
-		fromFits := query.Report.From == "" || query.Report.From == move.From
-		toFits := query.Report.To == "" || query.Report.To == move.To
-		return fromFits && toFits && (move.SendsBack || !query.Report.SentBack)
+// HasTransition reports whether one of some moves fits ReportFilter.From, ReportFilter.To and ReportFilter.SentBack.
+func HasTransition(transitions []Transition, query *view.Query) bool {
+	return slices.ContainsFunc(transitions, func(transition Transition) bool {
+		fromFits := query.Report.From == "" || query.Report.From == transition.From
+		toFits := query.Report.To == "" || query.Report.To == transition.To
+		return fromFits && toFits && (transition.SendsBack || !query.Report.SentBack)
 	})
 }
 
@@ -67,7 +67,7 @@ func isReturn(entry *history.Entry) bool {
 // OfficerPart is what one officer had to do with a visit.
 type OfficerPart struct {
 	Officer, Unit string        // their ids
-	Held, Excess  time.Duration // how long they held the case, and how much of that is charged to them
+	Held, Overrun time.Duration // how long they held the case, and how much of that is charged to them
 	// HasFinished reports that they ended the visit, and IsReturn that they did so by sending the case back.
 	HasFinished, IsReturn bool
 	// At decides the period. It is the last instant of their last span or, if that is later, of the move that they
@@ -76,7 +76,7 @@ type OfficerPart struct {
 }
 
 // PartsOf returns the part of each officer who held the case in a visit, or ended the visit.
-func PartsOf(visit *account.Visit) []OfficerPart {
+func PartsOf(visit *attribution.StateVisit) []OfficerPart {
 	var parts []OfficerPart
 	indexOf := func(officer string) int {
 		return slices.IndexFunc(parts, func(part OfficerPart) bool { return part.Officer == officer })
@@ -90,7 +90,7 @@ func PartsOf(visit *account.Visit) []OfficerPart {
 			parts = append(parts, OfficerPart{Officer: holding.Officer.Officer, Unit: holding.Officer.Unit})
 		}
 		parts[i].Held += holding.Held
-		parts[i].Excess += holding.Excess
+		parts[i].Overrun += holding.Overrun
 		parts[i].At = calendar.Later(parts[i].At, holding.Until.Add(-calendar.Tick))
 	}
 
@@ -100,7 +100,7 @@ func PartsOf(visit *account.Visit) []OfficerPart {
 		i := indexOf(end.Actor)
 		if i < 0 {
 			i = len(parts)
-			parts = append(parts, OfficerPart{Officer: end.Actor, Unit: end.Before.Holder.Unit})
+			parts = append(parts, OfficerPart{Officer: end.Actor, Unit: end.Before.Assignee.Unit})
 		}
 		parts[i].At = calendar.Later(parts[i].At, end.At)
 		parts[i].HasFinished = true

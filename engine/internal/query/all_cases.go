@@ -17,7 +17,7 @@ const defaultPageSize = 200
 // an error after the last case.
 func AllCases(ctx context.Context, scope snapshot.Scope, first view.Query) iter.Seq2[view.ListedCase, error] {
 	first.Limit = cmp.Or(first.Limit, defaultPageSize)
-	first.Outline = false // an outline would replace the cases
+	first.Worklist = false // an outline would replace the cases
 
 	return func(yield func(view.ListedCase, error) bool) {
 		query := first // the iterator may be used again

@@ -19,11 +19,11 @@ func (c reader) hideStaffing(ctx context.Context, doc *view.CaseDetail, describe
 
 	// The account and the full timeline show who was on leave and which posts were vacant. A pending correction names
 	// the heads who may confirm it. IsDeferred only qualifies Vacant, so it is cleared with it.
-	doc.Account = nil
+	doc.Breakdown = nil
 	doc.Timeline = described.TimelineWithoutStaff(&doc.Case)
 	doc.Pending = nil
 	for i := range doc.Children {
-		doc.Children[i].Account = nil
+		doc.Children[i].Breakdown = nil
 		doc.Children[i].Vacant = false
 		doc.Children[i].IsDeferred = false
 	}

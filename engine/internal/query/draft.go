@@ -21,7 +21,7 @@ import (
 
 // The limits of one officer's drafts.
 const (
-	draftLife     = 7 * 24 * time.Hour
+	draftLifetime = 7 * 24 * time.Hour
 	maxDrafts     = 50
 	maxDraftBytes = 64 << 10
 )
@@ -96,7 +96,7 @@ func checkIsNext(ctx context.Context, scope snapshot.Scope, key store.Key, event
 		return err
 	}
 
-	next, err := command.NextMoves(ctx, call.Call, described)
+	next, err := command.NextTransitions(ctx, call.Call, described)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func (c reader) makeRoomForDraft(ctx context.Context, district, name string) (ex
 		saved, err := kv.Decode[draft](item)
 		isUnreadable := err != nil
 		switch {
-		case isUnreadable || c.At.Sub(saved.At) > draftLife:
+		case isUnreadable || c.At.Sub(saved.At) > draftLifetime:
 			expired = append(expired, kv.Draft.Deletion(item.Name))
 		case saved.Officer == c.Who.Officer:
 			own++
@@ -172,7 +172,7 @@ func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[st
 	if err != nil {
 		return nil, err
 	}
-	if saved == nil || call.At.Sub(saved.At) > draftLife { // an expired draft can stay until a SaveDraft clears it
+	if saved == nil || call.At.Sub(saved.At) > draftLifetime { // an expired draft can stay until a SaveDraft clears it
 		return nil, nil
 	}
 

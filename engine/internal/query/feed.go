@@ -9,12 +9,12 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -22,7 +22,7 @@ import (
 // Feed returns at most limit events of a district's log, after a position. A lost position is a [*LostError].
 func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit int) (events []view.Event, err error) {
 	// An entry that is due but not stored has no position yet. This mode projects none, unless the client is rewound.
-	ctx, call, err := begin(ctx, scope, core.RegisterQuery)
+	ctx, call, err := begin(ctx, scope, core.ConfigLogQuery)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit in
 	}
 
 	// The register is read before the log, so that no entry which a restore loses meanwhile gets the later epoch.
-	state, err := call.Districts.Register(ctx, district)
+	state, err := call.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func FeedStart(ctx context.Context, scope snapshot.Scope, after *view.FeedID) (v
 		return view.FeedID{}, err
 	}
 
-	state, err := call.Districts.Register(ctx, district)
+	state, err := call.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return view.FeedID{}, err
 	}
@@ -126,7 +126,7 @@ type LostError struct {
 func (e *LostError) Error() string { return "lost history after " + e.Shared.String() }
 
 // checkFeedID returns a [*LostError] unless a position lies in a log that ends at end.
-func checkFeedID(state *register.State, end int64, id view.FeedID) error {
+func checkFeedID(state *configlog.State, end int64, id view.FeedID) error {
 	shared := state.SharedUpTo(id.Epoch, end)
 	if id.Position <= shared {
 		return nil

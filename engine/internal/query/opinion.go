@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/internal/upload"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -71,11 +72,11 @@ func (c reader) question(ctx context.Context, request *presenter.Case) (text str
 
 // askingEntry returns the entry of a parent's journal that asked for a request, or nil. If the engine has only sent an
 // earlier request elsewhere, because a district declined it or its field was corrected, the earlier entry counts.
-func askingEntry(entries []casefile.Entry, request *casefile.Case) *casefile.Entry {
-	byName := map[string]*casefile.Entry{}
+func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry {
+	byName := map[string]*journal.Entry{}
 	for i := range entries {
 		entry := &entries[i]
-		isSentAgain := entry.Kind == casefile.ChildEnded || (entry.Event == casefile.EventRequestAsk && !entry.ByOfficer())
+		isSentAgain := entry.Kind == journal.ChildEnded || (entry.Event == journal.EventRequestAsk && !entry.ByOfficer())
 
 		for _, made := range entry.ChildRequests {
 			if !isSentAgain || byName[made.Name] == nil {
@@ -92,7 +93,7 @@ func askingEntry(entries []casefile.Entry, request *casefile.Case) *casefile.Ent
 
 // putsQuestion reports whether an entry that asks for an opinion has a reason which an officer wrote for the asked
 // office. Before rules edition 6, no form said that another office would read it.
-func putsQuestion(entry *casefile.Entry) bool {
+func putsQuestion(entry *journal.Entry) bool {
 	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero()
 }
 
@@ -176,7 +177,7 @@ func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (docum
 
 	answer := documentSet{owner: opinion}
 	for _, document := range opinion.Documents {
-		if isAnswer(opinion.Outcome) && isTakenByMove(opinion.Machine, document.Name) {
+		if isAnswer(opinion.Outcome) && isTakenByTransition(opinion.Machine, document.Name) {
 			answer.documents = append(answer.documents, document)
 		}
 	}
@@ -188,11 +189,11 @@ func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (docum
 	return answer, errmap.Wrap(err)
 }
 
-// isTakenByMove reports whether a move after the opening takes a document. In an opinion, only the answers do.
-func isTakenByMove(m *procedure.Machine, document string) bool {
+// isTakenByTransition reports whether a move after the opening takes a document. In an opinion, only the answers do.
+func isTakenByTransition(m *procedure.Machine, document string) bool {
 	for _, state := range m.States {
-		for _, move := range state.Moves {
-			if slices.ContainsFunc(move.Needs, func(need procedure.Need) bool { return need.Name == document }) {
+		for _, transition := range state.Transitions {
+			if slices.ContainsFunc(transition.Needs, func(need procedure.Need) bool { return need.Name == document }) {
 				return true
 			}
 		}

@@ -3,14 +3,14 @@ package query
 import (
 	"context"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/presenter"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
 // rulingEffects says whose excess an entry has changed, if it is a ruling or a revocation. The entry is durable
 // already, so a failure only leaves the effects out.
-func (c reader) rulingEffects(ctx context.Context, after *presenter.Case, entry *casefile.Entry) []view.Effect {
+func (c reader) rulingEffects(ctx context.Context, after *presenter.Case, entry *journal.Entry) []view.Effect {
 	if entry.Ruling == nil {
 		return nil
 	}
@@ -25,5 +25,5 @@ func (c reader) rulingEffects(ctx context.Context, after *presenter.Case, entry 
 
 // isPossibleRuling reports whether an option is Rule, and the caller may choose it.
 func isPossibleRuling(option view.Option) bool {
-	return option.Event == casefile.EventRule && option.Builtin && option.Possible
+	return option.Event == journal.EventRule && option.Builtin && option.Possible
 }

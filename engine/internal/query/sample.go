@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
@@ -19,17 +19,17 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/logtree"
-	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/node/overlay"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
-// withSealedBounds returns a copy of a sampling that has the sizes of its seals in UpTo.
-func withSealedBounds(s view.Sampling) *view.Sampling {
+// withCheckpointedBounds returns a copy of a sampling that has the sizes of its seals in UpTo.
+func withCheckpointedBounds(s view.Sampling) *view.Sampling {
 	upTo := map[string]int64{}
 	maps.Copy(upTo, s.UpTo)
-	for _, sealed := range s.Seals {
-		upTo[sealed.District] = sealed.Log.N
+	for _, checkpointed := range s.Checkpoints {
+		upTo[checkpointed.District] = checkpointed.Log.N
 	}
 	s.UpTo = upTo
 	return &s
@@ -47,8 +47,8 @@ func (c reader) checkSample(query *view.Query) error {
 		return errs.New(errs.ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search")
 	}
 
-	isSealed := len(query.Report.Sample.UpTo) > 0
-	if isSealed && !c.IsPast && filtersByChangingData(query) {
+	isCheckpointed := len(query.Report.Sample.UpTo) > 0
+	if isCheckpointed && !c.IsPast && filtersByChangingData(query) {
 		return errs.New(errs.ErrInvalid, "this filter can still change after the seal").
 			WithHint("query as of a time before the seal")
 	}
@@ -60,28 +60,28 @@ func filtersByChangingData(query *view.Query) bool {
 	byState := query.State != "" || len(query.Report.States) > 0 || query.Outcome != ""
 	byStatus := query.Open || query.Ended || query.AnyOverdue || query.Suspended
 	byWait := query.Report.WaitsFor != "" || query.Report.OtherWaits || query.Report.Agency != ""
-	byHolder := query.Unit != "" || query.Officer != "" || query.Report.Unassigned || byWait
+	byAssignee := query.Unit != "" || query.Officer != "" || query.Report.Unassigned || byWait
 	byTime := query.EarliestDue != view.TimeRange{} || query.Changed != view.TimeRange{}
-	if byState || byStatus || byHolder || byTime {
+	if byState || byStatus || byAssignee || byTime {
 		return true
 	}
-	return query.Report.Circulating || listing.AsksForFigure(query)
+	return query.Report.Looping || listing.AsksForFigure(query)
 }
 
-// lot is a case that a sample may draw. The lots with the lowest ranks are drawn.
-type lot struct {
+// candidate is a case that a sample may draw. The lots with the lowest ranks are drawn.
+type candidate struct {
 	store.Key
 	rank [sha256.Size]byte
 }
 
-// lotOf ranks a case by the seed and its number alone, so that anybody can repeat the draw.
-func lotOf(sampling *view.Sampling, item listing.Item) lot {
-	return lot{Key: item.Key(), rank: sha256.Sum256([]byte(sampling.Seed + "\n" + item.View.Number))}
+// candidateOf ranks a case by the seed and its number alone, so that anybody can repeat the draw.
+func candidateOf(sampling *view.Sampling, item listing.Item) candidate {
+	return candidate{Key: item.Key(), rank: sha256.Sum256([]byte(sampling.Seed + "\n" + item.View.Number))}
 }
 
 // draw returns the cases of a query's sample, and how it was drawn.
 func (c reader) draw(ctx context.Context, district string, query *view.Query) ([]listing.Item, *view.Sample, error) {
-	query.Report.Sample = withSealedBounds(*query.Report.Sample)
+	query.Report.Sample = withCheckpointedBounds(*query.Report.Sample)
 	if err := c.checkSample(query); err != nil {
 		return nil, nil, err
 	}
@@ -92,12 +92,12 @@ func (c reader) draw(ctx context.Context, district string, query *view.Query) ([
 
 	// Every matching case within the bounds takes part, whatever the query's limit.
 	query.Limit = 0
-	var lots []lot
+	var candidates []candidate
 	if len(query.Report.Sample.UpTo) == 0 {
 		// Without a seal or bounds, there is no earlier state to which the draw must keep.
-		lots, err = c.listedLots(ctx, district, query, bounds)
+		candidates, err = c.listedCandidates(ctx, district, query, bounds)
 	} else {
-		lots, err = c.sealedLots(ctx, *query, bounds)
+		candidates, err = c.checkpointedCandidates(ctx, *query, bounds)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -109,24 +109,24 @@ func (c reader) draw(ctx context.Context, district string, query *view.Query) ([
 	}
 
 	// Cases of two districts may have the same number, and so the same rank. The district then keeps the order fixed.
-	slices.SortFunc(lots, func(a, b lot) int {
+	slices.SortFunc(candidates, func(a, b candidate) int {
 		return cmp.Or(bytes.Compare(a.rank[:], b.rank[:]), cmp.Compare(a.District, b.District))
 	})
-	doc := &view.Sample{Seed: query.Report.Sample.Seed, UpTo: bounds, Among: len(lots)}
-	page, err := c.loadDrawn(ctx, query, lots[:min(len(lots), query.Report.Sample.Size)])
+	doc := &view.Sample{Seed: query.Report.Sample.Seed, UpTo: bounds, Among: len(candidates)}
+	page, err := c.loadDrawn(ctx, query, candidates[:min(len(candidates), query.Report.Sample.Size)])
 	if err != nil {
 		return nil, nil, err
 	}
 	return page, doc, nil
 }
 
-// listedLots returns the lots of a sample without a seal. It finds the cases as any list does.
-func (c reader) listedLots(
+// listedCandidates returns the lots of a sample without a seal. It finds the cases as any list does.
+func (c reader) listedCandidates(
 	ctx context.Context, district string, query *view.Query, bounds map[string]int64,
-) ([]lot, error) {
-	var lots []lot
+) ([]candidate, error) {
+	var candidates []candidate
 	err := c.List.All(ctx, district, query, func(item listing.Item) bool {
-		lots = append(lots, lotOf(query.Report.Sample, item))
+		candidates = append(candidates, candidateOf(query.Report.Sample, item))
 		return true
 	})
 	if err != nil {
@@ -138,19 +138,19 @@ func (c reader) listedLots(
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(lots, func(l lot) bool { return bounds[l.District] == 0 || later[l.Key] }), nil
+	return slices.DeleteFunc(candidates, func(l candidate) bool { return bounds[l.District] == 0 || later[l.Key] }), nil
 }
 
-// sealedLots returns the lots of the cases that match a query, judged only by the entries within the bounds. It uses
+// checkpointedCandidates returns the lots of the cases that match a query, judged only by the entries within the bounds. It uses
 // no summary and no stored state of a case, because the operator could change those once the seed is known.
-func (c reader) sealedLots(ctx context.Context, query view.Query, bounds map[string]int64) ([]lot, error) {
-	var lots []lot
+func (c reader) checkpointedCandidates(ctx context.Context, query view.Query, bounds map[string]int64) ([]candidate, error) {
+	var candidates []candidate
 	for _, log := range slices.Sorted(maps.Keys(bounds)) {
-		lengths, err := c.sealedCases(ctx, log, bounds[log], query.Report.Sample.Seals)
+		lengths, err := c.checkpointedCases(ctx, log, bounds[log], query.Report.Sample.Checkpoints)
 		if err != nil {
 			return nil, err
 		}
-		ctx, sealed, err := c.overJournals(ctx, lengths)
+		ctx, checkpointed, err := c.overJournals(ctx, lengths)
 		if err != nil {
 			return nil, err
 		}
@@ -162,30 +162,30 @@ func (c reader) sealedLots(ctx context.Context, query view.Query, bounds map[str
 		slices.Sort(ids) // only so that the same query makes the same reads; draw sorts the lots itself
 
 		// A list covers a whole lineage, whose other logs have their own turn.
-		addLot := func(item listing.Item) bool {
+		addCandidate := func(item listing.Item) bool {
 			if item.Key().District == log {
-				lots = append(lots, lotOf(query.Report.Sample, item))
+				candidates = append(candidates, candidateOf(query.Report.Sample, item))
 			}
 			return true
 		}
 		for chunk := range slices.Chunk(ids, snapshot.PageSize) {
 			query.IDs = chunk
-			if err := sealed.List.All(ctx, log, &query, addLot); err != nil {
+			if err := checkpointed.List.All(ctx, log, &query, addCandidate); err != nil {
 				return nil, err
 			}
 		}
 		// sealed is a call of its own, so the check in draw does not see the districts that it has left out.
-		if err := sealed.UnlessMissing(); err != nil {
+		if err := checkpointed.UnlessMissing(); err != nil {
 			return nil, err
 		}
 	}
-	return lots, nil
+	return candidates, nil
 }
 
-// sealedCases returns how many entries each case has among the first size entries of a log. It returns ErrConflict if
+// checkpointedCases returns how many entries each case has among the first size entries of a log. It returns ErrConflict if
 // the log has fewer entries, or if those entries or the register disagree with a seal of that size.
-func (c reader) sealedCases(
-	ctx context.Context, log string, size int64, seals []seal.Checkpoint,
+func (c reader) checkpointedCases(
+	ctx context.Context, log string, size int64, checkpoints []checkpoint.Body,
 ) (map[store.Key]int64, error) {
 	stored := c.Today.Store // a seal covers the log as it is stored, whatever time the query asks about
 	lengths, tree, err := logtree.CasesUpTo(ctx, stored, log, size)
@@ -194,17 +194,17 @@ func (c reader) sealedCases(
 	}
 
 	agrees := tree.N == size
-	for _, sealed := range seals {
+	for _, checkpointed := range checkpoints {
 		// A seal of another log, or of another size, has a hash that cannot be compared with this tree. Sizes differ if
 		// the query has several seals of one district, of which the last sets the bound.
-		if sealed.District != log || sealed.Log.N != size {
+		if checkpointed.District != log || checkpointed.Log.N != size {
 			continue
 		}
-		then, err := logtree.ReadTrees(ctx, stored, store.District{Name: log, Register: sealed.Register.N})
+		then, err := logtree.ReadTrees(ctx, stored, store.District{Name: log, ConfigLog: checkpointed.ConfigLog.N})
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		if tree != sealed.Log || then.Register != sealed.Register {
+		if tree != checkpointed.Log || then.ConfigLog != checkpointed.ConfigLog {
 			agrees = false
 		}
 	}
@@ -218,7 +218,7 @@ func (c reader) sealedCases(
 
 // overJournals begins a query like c, in which each of some cases is the fold of the given number of its entries.
 func (c reader) overJournals(ctx context.Context, lengths map[store.Key]int64) (context.Context, reader, error) {
-	journals := projection.NewOverlay(c.Today.Store, c.At, false)
+	journals := overlay.NewOverlay(c.Today.Store, c.At, false)
 	for k, length := range lengths {
 		journals.EndAt(k, length)
 	}
@@ -227,7 +227,7 @@ func (c reader) overJournals(ctx context.Context, lengths map[store.Key]int64) (
 }
 
 // loadDrawn reads the drawn cases from their whole journals.
-func (c reader) loadDrawn(ctx context.Context, query *view.Query, drawn []lot) ([]listing.Item, error) {
+func (c reader) loadDrawn(ctx context.Context, query *view.Query, drawn []candidate) ([]listing.Item, error) {
 	lengths := map[store.Key]int64{}
 	keys := make([]store.Key, len(drawn))
 	for i := range drawn {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -30,7 +31,7 @@ func IsSearchable(field procedure.Field) bool {
 
 // FieldSearchValues returns the search values for those of some data whose fields are searchable. They have no sequence
 // number yet.
-func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []store.PrivateValue) {
+func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found []store.PrivateValue) {
 	for i := range data {
 		name := data[i].Name
 		field := m.Field(name)
@@ -76,7 +77,7 @@ func FieldSearchValues(m *procedure.Machine, data []casefile.Datum) (found []sto
 // searchable. Those of a replaced value stay, so whoever searches must check the current value. An opening at the desk
 // of another district adds the value that [TakenInSearchText] finds, and one that continues an application adds its
 // first number and key.
-func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry) []store.PrivateValue {
+func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []store.PrivateValue {
 	data := e.Data
 	if e.Migration != nil {
 		data = c.Data
@@ -101,7 +102,7 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *casefile.Entry
 }
 
 // MayHaveFieldSearchValues reports whether [EntrySearchValues] can return any for an entry, under some version.
-func MayHaveFieldSearchValues(e *casefile.Entry) bool {
+func MayHaveFieldSearchValues(e *journal.Entry) bool {
 	return len(e.Data) > 0 || e.Migration != nil || isTakenIn(e) || hasOrigin(e)
 }
 
@@ -111,10 +112,10 @@ const (
 	firstKeyName    = store.SearchPrefix + fieldExactMark + "@key"
 )
 
-func hasOrigin(e *casefile.Entry) bool { return e.Opening != nil && e.Opening.Origin.Case != "" }
+func hasOrigin(e *journal.Entry) bool { return e.Opening != nil && e.Opening.Origin.Case != "" }
 
 // originSearchValues lets a district find a case by what its applicant was first given, without asking the sender.
-func originSearchValues(origin casefile.Origin) []store.PrivateValue {
+func originSearchValues(origin journal.Origin) []store.PrivateValue {
 	found := []store.PrivateValue{{Name: firstNumberName, Value: []byte(FirstNumberSearchText(origin.Number))}}
 	if origin.Key != "" {
 		found = append(found, store.PrivateValue{Name: firstKeyName, Value: []byte(FirstKeySearchText(origin.Key))})
@@ -141,7 +142,7 @@ const takenInName = store.SearchPrefix + fieldExactMark + "@desk"
 
 // isTakenIn reports whether an entry is an opening at the desk of another district. Its actor is then written
 // "DISTRICT:OFFICER".
-func isTakenIn(e *casefile.Entry) bool { return e.Opening != nil && strings.Contains(e.Actor, ":") }
+func isTakenIn(e *journal.Entry) bool { return e.Opening != nil && strings.Contains(e.Actor, ":") }
 
 // TakenInSearchText returns the text that finds the cases which the desk of a district took in for another. No typed
 // text matches it.

@@ -13,7 +13,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -98,7 +99,7 @@ func CaseKey(district, id string) store.Key {
 func RelativeKey(from store.Key, district, id string) (store.Key, error) {
 	parsed, err := uuid.Parse(id)
 	if err != nil {
-		return store.Key{}, &store.CorruptError{District: from.District, Case: from.Case, Why: journal.Unreadable(err)}
+		return store.Key{}, &store.CorruptError{District: from.District, Case: from.Case, Why: canonical.Unreadable(err)}
 	}
 	return store.Key{District: district, Case: parsed}, nil
 }
@@ -119,8 +120,8 @@ func KeysOf(rows []store.Row) []store.Key {
 
 // SentAt returns from when the change applies that an entry sends to a request. A case that is reopened into a
 // suspension counts as suspended throughout its mistaken ending, and so do its requests.
-func SentAt(e *casefile.Entry, change casefile.NoticeChange) time.Time {
-	if e.Kind == casefile.Reopened && change == casefile.NoticeSuspends {
+func SentAt(e *journal.Entry, change journal.NoticeChange) time.Time {
+	if e.Kind == journal.Reopened && change == journal.NoticeSuspends {
 		return e.Gap.From
 	}
 	return e.EffectiveAt()

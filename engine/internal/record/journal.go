@@ -7,20 +7,21 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // Journal is the history of a case, decoded and folded. Caches share it, so nothing that it refers to may be changed.
 type Journal struct {
-	Entries []casefile.Entry
+	Entries []journal.Entry
 	// Case is the fold of the entries.
 	Case *casefile.Case
 	// Head is the hash of the last entry.
 	Head [32]byte
-	// Base is the base of a command that is prepared from Case. It names the last entry that is not a relative's news;
+	// ETag is the base of a command that is prepared from Case. It names the last entry that is not a relative's news;
 	// see isNewsOfRelative.
-	Base Base
+	ETag ETag
 }
 
 // Fold returns the case that a stored journal describes. It returns store.ErrNotFound for a case that does not exist.
@@ -57,7 +58,7 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 
 // Decode returns the entries of a stored journal, for a caller that applies them itself, as a history does. They are
 // complete, chained and in order, and the first opens this case. Otherwise the error is that of [Fold].
-func Decode(stored *store.Loaded) ([]casefile.Entry, error) {
+func Decode(stored *store.Loaded) ([]journal.Entry, error) {
 	if entries, ok := decodeInOrder(stored); ok {
 		return entries, nil
 	}
@@ -71,12 +72,12 @@ func Decode(stored *store.Loaded) ([]casefile.Entry, error) {
 }
 
 // decodeInOrder decodes a journal, and reports whether it is as [Decode] guarantees.
-func decodeInOrder(stored *store.Loaded) (entries []casefile.Entry, ok bool) {
+func decodeInOrder(stored *store.Loaded) (entries []journal.Entry, ok bool) {
 	if checkComplete(stored) != nil {
 		return nil, false
 	}
 
-	entries = make([]casefile.Entry, len(stored.Journal))
+	entries = make([]journal.Entry, len(stored.Journal))
 	var head [32]byte
 	var last time.Time
 	for i := range stored.Journal {
@@ -97,7 +98,7 @@ func decodeInOrder(stored *store.Loaded) (entries []casefile.Entry, ok bool) {
 // IsIntact reports whether a stored journal has all its entries, and each matches its hash. That finds nearly all the
 // damage that [Fold] does, without decoding anything.
 func IsIntact(stored *store.Loaded) bool {
-	isAltered := func(rec store.Record) bool { return rec.Hash != journal.Hash(rec.Bytes) }
+	isAltered := func(rec store.Record) bool { return rec.Hash != canonical.Hash(rec.Bytes) }
 	return checkComplete(stored) == nil && !slices.ContainsFunc(stored.Journal, isAltered)
 }
 
@@ -117,13 +118,13 @@ func checkComplete(stored *store.Loaded) error {
 
 	// Name the first entry that is lost. If none is, the journal has more entries than the row says, and the row is at
 	// fault.
-	damage := &store.CorruptError{District: stored.District, Case: stored.Case, Seq: 1, Why: journal.Missing}
+	damage := &store.CorruptError{District: stored.District, Case: stored.Case, Seq: 1, Why: canonical.Missing}
 	for damage.Seq <= length && stored.Journal[damage.Seq-1].Seq == damage.Seq {
 		damage.Seq++
 	}
 	if damage.Seq > stored.Seq {
 		damage.Seq = 0
-		damage.Why = journal.Differs("seq", stored.Seq, length)
+		damage.Why = canonical.Differs("seq", stored.Seq, length)
 	}
 	return damage
 }
@@ -167,31 +168,31 @@ func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
 
 	j.Entries = append(j.Entries, entry)
 	if err := casefile.Apply(j.Case, &j.Entries[len(j.Entries)-1]); err != nil {
-		return journal.Unreadable(err)
+		return canonical.Unreadable(err)
 	}
 
 	j.Head = rec.Hash
 	if !isNewsOfRelative(&entry) {
-		j.Base = NewBase(rec.Seq, rec.Hash)
+		j.ETag = NewETag(rec.Seq, rec.Hash)
 	}
 	return i18n.Text{}
 }
 
 // decodeRecord decodes the record that must have a sequence number and follow a hash, or returns why it cannot.
-func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ casefile.Entry, why i18n.Text) {
+func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ journal.Entry, why i18n.Text) {
 	if rec.Seq != seq {
-		return casefile.Entry{}, journal.Missing
+		return journal.Entry{}, canonical.Missing
 	}
 
-	prev, entry, err := casefile.DecodeEntry(rec.Bytes)
+	prev, entry, err := journal.DecodeEntry(rec.Bytes)
 	if err != nil {
-		return casefile.Entry{}, journal.Unreadable(err)
+		return journal.Entry{}, canonical.Unreadable(err)
 	}
-	if hash := journal.Hash(rec.Bytes); rec.Hash != hash {
-		return casefile.Entry{}, journal.Differs("hash", rec.Hash, hash)
+	if hash := canonical.Hash(rec.Bytes); rec.Hash != hash {
+		return journal.Entry{}, canonical.Differs("hash", rec.Hash, hash)
 	}
 	if prev != head {
-		return casefile.Entry{}, journal.Differs("prev", prev, head)
+		return journal.Entry{}, canonical.Differs("prev", prev, head)
 	}
 	return entry, i18n.Text{}
 }
@@ -199,6 +200,6 @@ func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ casefile.Entry
 // isNewsOfRelative reports whether an entry only records a message about what a parent or a child has done. Such an
 // entry makes no command stale, so a base need not name it. Nor should it: a query shows the entry before the message
 // is delivered, but the stored one bears the time of the delivery, and so may get another hash.
-func isNewsOfRelative(e *casefile.Entry) bool {
-	return e.Kind == casefile.ChildEnded || e.Kind == casefile.ChildReopened || e.Kind == casefile.Notified
+func isNewsOfRelative(e *journal.Entry) bool {
+	return e.Kind == journal.ChildEnded || e.Kind == journal.ChildReopened || e.Kind == journal.Notified
 }

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -18,15 +18,15 @@ var caseID = record.KeyID("ward", "a")
 
 // storedCase returns a case that was opened and then moved, with a sound chain of some entries. forge, if it is not
 // nil, alters each entry before it is hashed.
-func storedCase(t *testing.T, length int64, forge func(*casefile.Entry)) *store.Loaded {
+func storedCase(t *testing.T, length int64, forge func(*journal.Entry)) *store.Loaded {
 	stored := &store.Loaded{Row: store.Row{District: "ward", Case: caseID, Seq: length}}
 	var prev [32]byte
 	for seq := int64(1); seq <= length; seq++ {
 		at := time.Date(2026, 3, 2, 9, int(seq), 0, 0, time.UTC)
-		entry := casefile.Entry{Seq: seq, At: at, Kind: casefile.Moved, Event: "pass", To: "check"}
+		entry := journal.Entry{Seq: seq, At: at, Kind: journal.Moved, Event: "pass", To: "check"}
 		if seq == 1 {
-			entry.Kind = casefile.Opened
-			entry.Opening = &casefile.Opening{Case: caseID.String(), District: "ward"}
+			entry.Kind = journal.Opened
+			entry.Opening = &journal.Opening{Case: caseID.String(), District: "ward"}
 		}
 		if forge != nil {
 			forge(&entry)
@@ -43,8 +43,8 @@ func storedCase(t *testing.T, length int64, forge func(*casefile.Entry)) *store.
 }
 
 // otherFrom makes a history differ from the usual one, beginning at an entry.
-func otherFrom(seq int64) func(*casefile.Entry) {
-	return func(e *casefile.Entry) {
+func otherFrom(seq int64) func(*journal.Entry) {
+	return func(e *journal.Entry) {
 		if e.Seq >= seq {
 			e.To = "other"
 		}
@@ -79,16 +79,16 @@ func TestDecodeAgreesWithFold(t *testing.T) {
 
 	altered := storedCase(t, 3, nil)
 	altered.Journal[2].Hash[0]++
-	renumbered := storedCase(t, 1, func(e *casefile.Entry) { e.Seq = 9 })
+	renumbered := storedCase(t, 1, func(e *journal.Entry) { e.Seq = 9 })
 	renumbered.Journal[0].Seq = 1
 	for name, stored := range map[string]*store.Loaded{
 		"no case":          {},
 		"altered":          altered,
 		"renumbered":       renumbered,
-		"no opening":       storedCase(t, 1, func(e *casefile.Entry) { e.Opening = nil }),
-		"another case":     storedCase(t, 1, func(e *casefile.Entry) { e.Opening.Case = "b" }),
-		"another district": storedCase(t, 1, func(e *casefile.Entry) { e.Opening.District = "b" }),
-		"back in time":     storedCase(t, 3, func(e *casefile.Entry) { e.At = e.At.AddDate(0, 0, -int(e.Seq)) }),
+		"no opening":       storedCase(t, 1, func(e *journal.Entry) { e.Opening = nil }),
+		"another case":     storedCase(t, 1, func(e *journal.Entry) { e.Opening.Case = "b" }),
+		"another district": storedCase(t, 1, func(e *journal.Entry) { e.Opening.District = "b" }),
+		"back in time":     storedCase(t, 3, func(e *journal.Entry) { e.At = e.At.AddDate(0, 0, -int(e.Seq)) }),
 	} {
 		_, want := record.Fold(stored)
 		if _, got := record.Decode(stored); got == nil || want == nil || got.Error() != want.Error() {
@@ -101,9 +101,9 @@ func TestDamageNamesItsEntry(t *testing.T) {
 	without := func(i int) func(*store.Loaded) {
 		return func(s *store.Loaded) { s.Journal = slices.Delete(s.Journal, i, i+1) }
 	}
-	forged := func(seq int64, forge func(*casefile.Entry)) func(*store.Loaded) {
+	forged := func(seq int64, forge func(*journal.Entry)) func(*store.Loaded) {
 		return func(s *store.Loaded) {
-			*s = *storedCase(t, 5, func(e *casefile.Entry) {
+			*s = *storedCase(t, 5, func(e *journal.Entry) {
 				if e.Seq == seq {
 					forge(e)
 				}
@@ -130,11 +130,11 @@ func TestDamageNamesItsEntry(t *testing.T) {
 		"other bytes":         {func(s *store.Loaded) { s.Journal[2].Bytes = other[2].Bytes }, 3, "the fingerprint is"},
 		"another hash":        {func(s *store.Loaded) { s.Journal[4].Hash[0]++ }, 5, "the fingerprint is"},
 		"from another chain":  {func(s *store.Loaded) { s.Journal[3] = other[3] }, 4, unchained},
-		"an impossible entry": {forged(3, func(e *casefile.Entry) { e.Kind = casefile.Resumed }), 3, unreadable},
-		"of another case":     {forged(1, func(e *casefile.Entry) { e.Opening.Case = "b" }), 1, "opens another case"},
+		"an impossible entry": {forged(3, func(e *journal.Entry) { e.Kind = journal.Resumed }), 3, unreadable},
+		"of another case":     {forged(1, func(e *journal.Entry) { e.Opening.Case = "b" }), 1, "opens another case"},
 		"found by the store": {func(s *store.Loaded) {
 			s.Journal = s.Journal[:3]
-			s.Damage = &store.CorruptError{District: "ward", Case: caseID, Seq: 4, Why: journal.Differs("at", 1, 2)}
+			s.Damage = &store.CorruptError{District: "ward", Case: caseID, Seq: 4, Why: canonical.Differs("at", 1, 2)}
 		}, 4, "the time is"},
 	} {
 		earlierFolds := map[string]*record.Journal{"Fold": nil, "Resume": mustResume(t, nil, storedCase(t, 2, nil))}

@@ -16,13 +16,13 @@ type Passing struct {
 	passers string
 }
 
-// Standing is how a case counts in the figures of buck-passing. It is "" if the case is in neither.
-type Standing string
+// ExplanationStatus is how a case counts in the figures of buck-passing. It is "" if the case is in neither.
+type ExplanationStatus string
 
 // The standings.
 const (
-	Unexplained Standing = "open"
-	Explained   Standing = "explained"
+	Unexplained ExplanationStatus = "open"
+	Explained   ExplanationStatus = "explained"
 )
 
 // NewPassing returns the Passing of a case that was received on a day.
@@ -33,11 +33,11 @@ func NewPassing(received calendar.Date, passers []finding.Passer) Passing {
 
 	var words []string
 	for _, passer := range passers {
-		standing := Unexplained
+		status := Unexplained
 		if passer.IsExplained {
-			standing = Explained
+			status = Explained
 		}
-		words = append(words, passer.District+"="+string(standing))
+		words = append(words, passer.District+"="+string(status))
 	}
 	slices.Sort(words)
 	return Passing{On: received, passers: strings.Join(slices.Compact(words), " ")}
@@ -55,13 +55,13 @@ func (p Passing) Districts() (districts []string) {
 
 // For returns how the case counts for the districts of one lineage. Given none, it returns how the case counts in a
 // total, which includes outside bodies.
-func (p Passing) For(lineage ...string) (standing Standing) {
+func (p Passing) For(lineage ...string) (status ExplanationStatus) {
 	for word := range strings.FieldsSeq(p.passers) {
 		district, own, _ := strings.Cut(word, "=")
 		isAskedFor := len(lineage) == 0 || slices.Contains(lineage, district)
-		if isAskedFor && standing != Unexplained {
-			standing = Standing(own)
+		if isAskedFor && status != Unexplained {
+			status = ExplanationStatus(own)
 		}
 	}
-	return standing
+	return status
 }

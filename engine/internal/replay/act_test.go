@@ -38,7 +38,7 @@ legal: {basis: [Luật]}
 roles: {desk: Một cửa | Desk}
 documents: {plan: Bản vẽ | Plan}
 data: {large: {type: boolean, title: Lớn | Large}}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: [{when: data.large, within: 10 working days}, 5 working days], paused_in: [lacking]}
 open: {title: Nộp | Submit, by: [desk], needs: [large], to: check}
 everywhere:
@@ -48,7 +48,7 @@ states:
     owner: desk
     duty: Xem xét | Examine
     within: 5 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: granted}
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
       request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}
@@ -58,14 +58,14 @@ states:
     duty: Chờ bổ sung | Await the papers
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["plan?"], to: check}
   lookup:
     owner: desk
     duty: Tra cứu | Look the applicant up
     task: registry
     within: 2 hours
-    moves:
+    transitions:
       found: {title: Có | Found, by: program, to: check}
       silent: {title: Không trả lời | No answer, after: expiry, to: check}
   granted: {title: Đã cấp | Granted, outcome: done}
@@ -85,7 +85,7 @@ type office struct {
 func newOffice(s *scene) *office {
 	o := &office{s, map[string]string{}}
 	s.engine, s.now = o.engineOn(s.store), march(6, 8)
-	s.play(move(s.now, "idle", "pass", "an"), move(s.now, "idle", "sign", "chi"))
+	s.play(transition(s.now, "idle", "pass", "an"), transition(s.now, "idle", "sign", "chi"))
 	o.adopt(march(6, 9), "licence", 1)
 	return o
 }
@@ -150,7 +150,7 @@ func (o *office) attempt(at time.Time, name, officer, event string, values ...st
 		client, cmd.Actor = o.engine.Operator(), officer
 		c, err := client.Case(o.Context(), id(name))
 		must(o, err)
-		cmd.Base = c.Base
+		cmd.IfMatch = c.ETag
 	}
 	_, err := client.Do(o.Context(), id(name), cmd)
 	return err
@@ -181,8 +181,8 @@ func (o *office) lists(want ...string) {
 	o.Helper()
 	o.onBothStores(func(s store.Store) {
 		v, err := audit.Replay(o.Context(), s, audit.Options{
-			Seals:     o.seals,
-			Calendars: func(string) (*calendar.Calendar, error) { return vietnam() },
+			Checkpoints: o.checkpoints,
+			Calendars:   func(string) (*calendar.Calendar, error) { return vietnam() },
 		})
 		must(o, err)
 		var got []string
@@ -199,7 +199,7 @@ func (o *office) lists(want ...string) {
 // countsLate fails unless the audit counts n late first promises, beside the two of the scene's first week.
 func (o *office) countsLate(n int64) {
 	o.Helper()
-	if got := o.passes().Figures[0].FirstPromises[casefile.FirstPromiseLate] - 2; got != n {
+	if got := o.passes().Figures[0].OriginalDues[casefile.OriginalDueLate] - 2; got != n {
 		o.Errorf("%d first promises are late, want %d", got, n)
 	}
 }
@@ -253,7 +253,7 @@ var acts = []attack{
 		}
 		o.open(march(9, 9), "prompt")
 		o.configure = func(c *engine.Config) { // as an operator's own program can
-			c.Indicators = func() (*finding.Framework, error) { return shipped.Framework("logs") }
+			c.Indicators = func() (*finding.IndicatorSet, error) { return shipped.IndicatorSet("logs") }
 		}
 		o.start(o.store)
 		o.play(load(march(9, 10), "an", wardFile))
@@ -266,11 +266,11 @@ var acts = []attack{
 	{"lax indicators are recorded under the standard name", func(s *scene) {
 		o := newOffice(s)
 		o.configure = func(c *engine.Config) {
-			c.Indicators = func() (*finding.Framework, error) {
-				logs, err := shipped.Framework("logs")
+			c.Indicators = func() (*finding.IndicatorSet, error) {
+				logs, err := shipped.IndicatorSet("logs")
 				data := logs.Data()
 				data.Name = "standard"
-				lax, _ := finding.NewFramework(data)
+				lax, _ := finding.NewIndicatorSet(data)
 				return lax, err
 			}
 		}
@@ -335,7 +335,7 @@ var acts = []attack{
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 30 days
-    moves: {give: {title: Trả | Hand over, to: granted}}
+    transitions: {give: {title: Trả | Hand over, to: granted}}
   granted: {`)
 		o.open(march(9, 9), "Mai first")
 		o.open(march(9, 10), "Mai twice")
@@ -432,11 +432,11 @@ var acts = []attack{
 		must(o, err)
 		districts, err := s.store.Districts(o.Context(), "ward")
 		must(o, err)
-		must(o, s.store.SetCursor(o.Context(), "ward", "correct", done, districts[0].Register))
+		must(o, s.store.SetCursor(o.Context(), "ward", "correct", done, districts[0].ConfigLog))
 		s.isCaught(nil, auditview.CheckRules, "its journal does not record that")
 	}},
 	{"a district begins with days of its own closed", func(s *scene) {
-		s.seals = archive{}
+		s.checkpoints = archive{}
 		steps := without(week(), "witness")
 		steps[0] = load(steps[0].at, "an", closedOn("2026-03-03"))
 		s.rewrite(steps)

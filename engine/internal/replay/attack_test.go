@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
@@ -127,20 +127,20 @@ func (s *scene) rewrite(steps []step) {
 // passes audits the district against its seals, and returns the text of the verdict.
 func (s *scene) passes(want ...string) auditview.Audit {
 	s.Helper()
-	return expect(s, auditOf(s, s.store, s.seals), "", want...)
+	return expect(s, auditOf(s, s.store, s.checkpoints), "", want...)
 }
 
 // isCaught fails unless a check catches the district, with or without seals.
-func (s *scene) isCaught(seals seal.Archive, by auditview.Check, want ...string) {
+func (s *scene) isCaught(checkpoints checkpoint.Archive, by auditview.Check, want ...string) {
 	s.Helper()
-	expect(s, s.auditEveryWay(seals), by, want...)
+	expect(s, s.auditEveryWay(checkpoints), by, want...)
 }
 
-// onlySealsCatch is isCaught for a rewrite that is good enough to pass without seals.
-func (s *scene) onlySealsCatch(by auditview.Check, want ...string) {
+// onlyCheckpointsCatch is isCaught for a rewrite that is good enough to pass without seals.
+func (s *scene) onlyCheckpointsCatch(by auditview.Check, want ...string) {
 	s.Helper()
 	s.isCaught(nil, "", "Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
-	s.isCaught(s.seals, by, want...)
+	s.isCaught(s.checkpoints, by, want...)
 }
 
 // auditCopy writes an audit copy of the database, and audits it against the seals.
@@ -151,7 +151,7 @@ func (s *scene) auditCopy() (v auditview.Audit) {
 		_, err := backup.Write(s.Context(), s.engine, to, backup.Options{ForAudit: true})
 		return err
 	}, func(written *sqlite.Store) error {
-		v = auditOf(s, written, s.seals)
+		v = auditOf(s, written, s.checkpoints)
 		return nil
 	}))
 	return v
@@ -160,16 +160,16 @@ func (s *scene) auditCopy() (v auditview.Audit) {
 // onBoth is expect for the audits of the database and of an audit copy, against the seals. It returns both.
 func (s *scene) onBoth(failedAt auditview.Check, want ...string) []auditview.Audit {
 	s.Helper()
-	return []auditview.Audit{expect(s, s.auditEveryWay(s.seals), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
+	return []auditview.Audit{expect(s, s.auditEveryWay(s.checkpoints), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
 }
 
 // auditEveryWay audits the database with one worker. It fails unless eight workers, each with one case at a time, give the
 // same verdict, and unless what was caught is also caught while the database is in use.
-func (s *scene) auditEveryWay(seals seal.Archive) (v auditview.Audit) {
+func (s *scene) auditEveryWay(checkpoints checkpoint.Archive) (v auditview.Audit) {
 	s.Helper()
-	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, seals) })
+	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, checkpoints) })
 	replay.WithWorkers(8, 1, func() {
-		parallel := auditOf(s, s.store, seals)
+		parallel := auditOf(s, s.store, checkpoints)
 		parallel.AsOf, parallel.Dated = v.AsOf, v.Dated // the store's clock has gone on
 		if !reflect.DeepEqual(parallel, v) {
 			s.Errorf("one worker gives %+v, and eight give %+v", v, parallel)
@@ -177,7 +177,7 @@ func (s *scene) auditEveryWay(seals seal.Archive) (v auditview.Audit) {
 		if v.OK {
 			return
 		}
-		if busy := auditOf(s, &busyStore{Store: s.store, Checker: s.store.(store.Checker)}, seals); busy.OK {
+		if busy := auditOf(s, &busyStore{Store: s.store, Checker: s.store.(store.Checker)}, checkpoints); busy.OK {
 			s.Errorf("in a database in use, this is not caught: %s", v.Verdict.EN)
 		}
 	})
@@ -241,36 +241,36 @@ type attack struct {
 var attacks = []attack{
 	{"a late case is made punctual", func(s *scene) {
 		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 seals. Longest gap 48 h; 0 entries are newer.")
-		s.play(open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an"))
+		s.play(open(thursday.Add(time.Hour), "new"), transition(thursday.Add(2*time.Hour), "new", "pass", "an"))
 		s.passes("2 entries are newer") // growth
 		s.hasNoFindings()
 
 		steps := week()
 		steps[slices.IndexFunc(steps, func(s step) bool { return s.name == "sign late" })].at = monday.Add(day + 2*time.Hour)
-		s.rewrite(append(steps, open(thursday.Add(time.Hour), "new"), move(thursday.Add(2*time.Hour), "new", "pass", "an")))
+		s.rewrite(append(steps, open(thursday.Add(time.Hour), "new"), transition(thursday.Add(2*time.Hour), "new", "pass", "an")))
 		s.play(witness(thursday.Add(3 * time.Hour)))
-		s.onlySealsCatch(auditview.CheckSealLog, "the log was changed somewhere from position 7 to 11, by the seal received at 05/03/2026 10:00",
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the log was changed somewhere from position 7 to 11, by the seal received at 05/03/2026 10:00",
 			"this happened between 05/03/2026 10:00 and 05/03/2026 13:00")
 	}},
 	{"a journal is cut short", func(s *scene) {
 		cut := without(week(), "sign late", "fire timers")
 		s.rewrite(cut)
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
-		s.isCaught(s.seals, auditview.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
-		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "according to 3 seals, except for 5 sealed entries lost in a restore")
+		s.isCaught(s.checkpoints, auditview.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
+		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "according to 3 seals, except for 5 sealed entries lost in a restore")
 
-		s.seals["ward"] = s.seals["ward"][:3]
+		s.checkpoints["ward"] = s.checkpoints["ward"][:3]
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(30*time.Minute), "fake"))) // and is then said to have survived
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		s.onlySealsCatch(auditview.CheckSealLog, "said to have survived a restore")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "said to have survived a restore")
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(-30*time.Minute), "fake"))) // nothing can disprove this one
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		expect(s, acceptingAll(auditOf(s, s.store, s.seals)), "", "so a rewrite there cannot be ruled out")
+		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "so a rewrite there cannot be ruled out")
 
 		s.rewrite(cut)
-		s.onlySealsCatch(auditview.CheckSealLog, "the log had 11 entries, and now has 6")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the log had 11 entries, and now has 6")
 		s.play(recordRestore(thursday.Add(-time.Hour), "chi")) // a restore before the seal does not explain it
-		s.isCaught(s.seals, auditview.CheckSealLog)
+		s.isCaught(s.checkpoints, auditview.CheckCheckpointLog)
 	}},
 	{"a case is dropped", func(s *scene) {
 		s.play(erase(thursday.Add(time.Hour), "idle", "an"))
@@ -278,7 +278,7 @@ var attacks = []attack{
 		expect(s, s.auditCopy(), "", "Unchanged since", "left out of this copy")
 
 		s.rewrite(without(week(), "idle"))
-		s.onlySealsCatch(auditview.CheckSealLog, "the log was changed somewhere from position 1 to 5, by the seal received at 02/03/2026 12:00")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the log was changed somewhere from position 1 to 5, by the seal received at 02/03/2026 12:00")
 	}},
 	{"a move is back-dated", func(s *scene) {
 		s.play(open(thursday.Add(-time.Second), "slow clock"), step{"on paper", thursday.Add(time.Hour), func(w *ward) error {
@@ -295,7 +295,7 @@ var attacks = []attack{
 		virtual.play(command(thursday, "slow clock", "an", auth.SignedIn, engine.Command{Event: "pass", At: thursday.Add(10 * time.Minute)}))
 		must(s, virtual.store.Advance(s.Context(), thursday.Add(day)))
 		s.db.exec(s, "delete from @clock")
-		s.isCaught(s.seals, auditview.CheckSealTime, "case ward-260305-0001, entry 2: it is dated 05/03/2026 10:10, but was entered later",
+		s.isCaught(s.checkpoints, auditview.CheckCheckpointTime, "case ward-260305-0001, entry 2: it is dated 05/03/2026 10:10, but was entered later",
 			"this happened after 05/03/2026 14:00")
 		s.isCaught(nil, auditview.CheckOrder, "was entered after an entry of 05/03/2026 11:00")
 	}},
@@ -309,7 +309,7 @@ var attacks = []attack{
 		s.play(load(thursday.Add(time.Hour), "chi", married))
 		s.passes("by «chi»", "name, login or e-mail changed for binh")
 		s.play(load(thursday.Add(2*time.Hour), "chi", strings.Replace(married, "district: ward", "district: merged\ncontinues: [ward]", 1)),
-			move(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
+			transition(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
 		s.passes("according to 5 seals") // a merger
 
 		s.db.exec(s, "update @item set name = 'was ' || name where name in ('an', 'binh')")
@@ -318,16 +318,16 @@ var attacks = []attack{
 		s.db.exec(s, "delete from @item where name in ('an', 'binh')")
 		s.isCaught(nil, auditview.CheckNames, "the name of «an» is missing")
 		for _, officer := range []string{"an", "binh"} {
-			_ = admin.For(s.engine.Operator().InDistrict("merged")).ForgetOfficer(s.Context(), officer) // it finds no name, but records the erasure
+			_ = admin.For(s.engine.Operator().InDistrict("merged")).EraseOfficer(s.Context(), officer) // it finds no name, but records the erasure
 		}
 		s.passes("by the command line", "name erased for binh")
 
-		delete(s.seals, "merged")
-		s.seals["ward"] = s.seals["ward"][:3]
+		delete(s.checkpoints, "merged")
+		s.checkpoints["ward"] = s.checkpoints["ward"][:3]
 		steps := week()
 		steps[0] = load(steps[0].at, "an", strings.NewReplacer("Nguyễn An", "Trần Bình", "Trần Bình", "Nguyễn An").Replace(wardFile))
 		s.rewrite(steps)
-		s.onlySealsCatch(auditview.CheckSealRegister, "the register was changed")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointConfigLog, "the register was changed")
 	}},
 	{"the overdue list is emptied", func(s *scene) {
 		s.wantOverdue(1)
@@ -350,7 +350,7 @@ var attacks = []attack{
 		}
 	}},
 	{"the operator acts as an officer", func(s *scene) {
-		s.play(move(thursday.Add(time.Hour), "idle", "pass", "binh"))
+		s.play(transition(thursday.Add(time.Hour), "idle", "pass", "binh"))
 		s.hasNoFindings()
 
 		s.play(command(thursday.Add(2*time.Hour), "idle", "chi", auth.CommandLine, engine.Command{Event: "sign"}))

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -32,7 +32,7 @@ func (ca *caseAudit) auditFollowing() error {
 }
 
 // isRefutedByParent reports whether the parent's journal shows that it has not sent the change that an entry records.
-func (ca *caseAudit) isRefutedByParent(recorded *casefile.Entry) (bool, error) {
+func (ca *caseAudit) isRefutedByParent(recorded *journal.Entry) (bool, error) {
 	parent := ca.c.Parent
 	rows, err := ca.Rows([]store.Key{record.CaseKey(parent.District, parent.Case)})
 	if err != nil {
@@ -61,18 +61,18 @@ func (ca *caseAudit) isRefutedByParent(recorded *casefile.Entry) (bool, error) {
 // mayLackEntry reports whether this store may lack an entry of a district that was delivered at an instant: the
 // district is kept in another database, or a restore has lost its work of that time.
 func (a *audit) mayLackEntry(district string, delivered time.Time) bool {
-	state := a.OtherRegister(district)
+	state := a.OtherConfigLog(district)
 	if state == nil || state.HasLeft() {
 		return true
 	}
-	return slices.ContainsFunc(state.Epochs(), func(epoch register.Epoch) bool {
+	return slices.ContainsFunc(state.Epochs(), func(epoch configlog.Epoch) bool {
 		return epoch.Cause.IsLoss() && !delivered.Before(epoch.Since) && !delivered.After(epoch.At)
 	})
 }
 
 // sendsChange reports whether an entry of a parent sends a child the change that the child's entry records.
-func sendsChange(sent *casefile.Entry, child string, recorded *casefile.Entry) bool {
-	hasNotice := slices.ContainsFunc(sent.Notices, func(notice casefile.ChildNotice) bool {
+func sendsChange(sent *journal.Entry, child string, recorded *journal.Entry) bool {
+	hasNotice := slices.ContainsFunc(sent.Notices, func(notice journal.ChildNotice) bool {
 		return notice.ID == child && notice.Change == recorded.Change()
 	})
 	isBackdated := recorded.EffectiveAt().Before(record.SentAt(sent, recorded.Change()))

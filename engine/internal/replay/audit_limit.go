@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -24,7 +24,7 @@ type limitChanges struct {
 
 // calendarChange is a calendar that differs from the one before it or, if it is the first, from the auditor's.
 type calendarChange struct {
-	record        *register.Record
+	record        *configlog.Record
 	before, after *calendar.Calendar
 	dates         []calendar.Date // that were open before, and have other hours after; sorted
 	text          i18n.Text
@@ -33,7 +33,7 @@ type calendarChange struct {
 
 // adoption is a record that put a version in force.
 type adoption struct {
-	record  *register.Record
+	record  *configlog.Record
 	machine *procedure.Machine
 	text    i18n.Text
 }
@@ -59,7 +59,7 @@ func (a *audit) newLimitChanges() limitChanges {
 				text:    i18n.T("put version %s of «%s» in force", rec.Body, rec.Key),
 			})
 
-		case rec.Kind == register.CalendarKind:
+		case rec.Kind == configlog.CalendarKind:
 			after := a.state.Calendar(rec.Key)
 			isFirst := before == nil
 			if isFirst {
@@ -69,7 +69,7 @@ func (a *audit) newLimitChanges() limitChanges {
 			if dates := changedDates(before, after); len(dates) > 0 {
 				// Other regular hours change dates week after week, so a list of those would tell nothing.
 				text := i18n.T("set a calendar with its own working hours and closed days")
-				if register.HasSameHours(before.Data(), after.Data()) {
+				if configlog.HasSameHours(before.Data(), after.Data()) {
 					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)
 				}
 				changes.calendars = append(changes.calendars, calendarChange{
@@ -91,7 +91,7 @@ func (a *audit) reportBackdatedHours() {
 	for _, change := range a.limitChanges.calendars {
 		after := change.after.Data()
 		// The first calendar is compared with the auditor's, and has changed no hours that the district had.
-		if change.isFirst || register.HasSameHours(change.before.Data(), after) {
+		if change.isFirst || configlog.HasSameHours(change.before.Data(), after) {
 			continue
 		}
 
@@ -111,7 +111,7 @@ func (a *audit) reportBackdatedHours() {
 }
 
 // isAdoption reports whether a record puts a version in force. Its Key is then the procedure, and its Body the version.
-func isAdoption(rec *register.Record) bool {
+func isAdoption(rec *configlog.Record) bool {
 	return rec.Kind == string(organisation.ProcedureFact) && rec.Body != ""
 }
 
@@ -182,7 +182,7 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 	if err != nil {
 		return nil, err
 	}
-	if register.HasSameHours(c.before.Data(), c.after.Data()) {
+	if configlog.HasSameHours(c.before.Data(), c.after.Data()) {
 		return withClosures, nil
 	}
 
@@ -194,7 +194,7 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 		return nil, err
 	}
 	// The new hours apply from their first day, and the days before keep those of cal.
-	return register.HoursChange{From: register.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
+	return configlog.HoursChange{From: configlog.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
 }
 
 // describeDates describes the sorted dates that a calendar has changed. today is when the calendar was recorded. Unless

@@ -14,12 +14,12 @@ import (
 // because the operator can give it to a later restore as well.
 func (a *audit) noteLosses() {
 	for _, epoch := range a.state.Epochs() {
-		lostEntries := a.sealedAndLost(epoch)
+		lostEntries := a.checkpointedAndLost(epoch)
 		var lostRecords int64
-		for _, held := range a.seals {
+		for _, held := range a.checkpoints {
 			// The restore's own record has taken the position of the first one that was lost.
-			if held.lostRegister == epoch.Record {
-				lostRecords = max(lostRecords, held.Register.N-epoch.Record+1)
+			if held.lostConfigLog == epoch.Record {
+				lostRecords = max(lostRecords, held.ConfigLog.N-epoch.Record+1)
 			}
 		}
 		if lostEntries+lostRecords == 0 { // as after a move, or a restore that has lost only unsealed work

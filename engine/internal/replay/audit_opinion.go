@@ -5,18 +5,18 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // auditRequest checks the opening of a child case against what must have preceded it: the consent of this district if
 // another one sent it, or else, for an opinion or a run of steps, the request in its parent's journal. An opinion is a
 // child case in which an office is asked to agree or object. Its askers are the officers who may not give it because
 // they asked for it. No other case has any.
-func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
+func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	opening := entry.Opening
 	if !ca.m.IsOpinion() && len(opening.Askers) > 0 {
 		return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, nil))
@@ -25,7 +25,7 @@ func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 	// is charged to no unit, so a false mark would hide an office's lateness.
 	isFromElsewhere := opening.Parent.Case != "" && opening.Parent.District != opening.District
 	if opening.AtDesk != "" && (isFromElsewhere || !ca.m.IsOpinion()) {
-		return ca.discrepancy(entry.Seq, journal.Differs("at_desk", string(opening.AtDesk), ""))
+		return ca.discrepancy(entry.Seq, canonical.Differs("at_desk", string(opening.AtDesk), ""))
 	}
 
 	if isFromElsewhere {
@@ -46,9 +46,9 @@ func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 	case request == nil:
 		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for this opinion"))
 	case opening.AtDesk != request.AtDesk:
-		return ca.discrepancy(entry.Seq, journal.Differs("at_desk", string(opening.AtDesk), string(request.AtDesk)))
+		return ca.discrepancy(entry.Seq, canonical.Differs("at_desk", string(opening.AtDesk), string(request.AtDesk)))
 	case request.IsSteps && opening.AskedUnit != request.Unit: // an opinion has no AskedUnit
-		return ca.discrepancy(entry.Seq, journal.Differs("unit", opening.AskedUnit, request.Unit))
+		return ca.discrepancy(entry.Seq, canonical.Differs("unit", opening.AskedUnit, request.Unit))
 	}
 
 	// An asker of the form "district:id" is kept if that district is of this one's lineage. This register names the
@@ -67,12 +67,12 @@ func (ca *caseAudit) auditRequest(entry *casefile.Entry) error {
 
 // askersDiffer describes an opening that names the wrong askers.
 func askersDiffer(got, want []string) i18n.Text {
-	return journal.Differs("askers", strings.Join(got, " "), strings.Join(want, " "))
+	return canonical.Differs("askers", strings.Join(got, " "), strings.Join(want, " "))
 }
 
 // auditConsent checks that the district consented to the one that sent it a child case, when it opened that case. If
 // the sender's organisation of that time is not known, it can check only that the district consented to somebody.
-func (ca *caseAudit) auditConsent(entry *casefile.Entry) error {
+func (ca *caseAudit) auditConsent(entry *journal.Entry) error {
 	org := ca.state.Timeline.At(entry.At)
 	sender := entry.Opening.Parent.District
 
@@ -90,17 +90,17 @@ func (ca *caseAudit) auditConsent(entry *casefile.Entry) error {
 // lineageAt returns the register that names the lineage of another district at an instant: its own, or that of the
 // district that continued it then. It returns nil if that register is not at hand, or may have lost records of that
 // time.
-func (a *audit) lineageAt(district string, at time.Time) *register.State {
-	isIntact := func(state *register.State) bool {
-		return state != nil && state.LossBefore(register.EndOfLog).At.Before(at)
+func (a *audit) lineageAt(district string, at time.Time) *configlog.State {
+	isIntact := func(state *configlog.State) bool {
+		return state != nil && state.LossBefore(configlog.EndOfLog).At.Before(at)
 	}
 
-	state := a.OtherRegister(district)
+	state := a.OtherConfigLog(district)
 	if !isIntact(state) {
 		return nil
 	}
 	if successor := state.Timeline.At(at).ContinuedBy(); successor != "" {
-		state = a.OtherRegister(successor)
+		state = a.OtherConfigLog(successor)
 	}
 	if !isIntact(state) {
 		return nil
@@ -109,11 +109,11 @@ func (a *audit) lineageAt(district string, at time.Time) *register.State {
 }
 
 // readRequest returns the request for a child from its parent's journal, or nil.
-func (ca *caseAudit) readRequest(child *casefile.Opening) (*casefile.ChildRequest, error) {
+func (ca *caseAudit) readRequest(child *journal.Opening) (*journal.ChildRequest, error) {
 	parent := child.Parent
 	key, err := record.Key(parent.District, parent.Case)
 	if err != nil {
-		return nil, ca.discrepancy(1, journal.Unreadable(err))
+		return nil, ca.discrepancy(1, canonical.Unreadable(err))
 	}
 
 	for rec, err := range ca.Journal(key) {
@@ -123,7 +123,7 @@ func (ca *caseAudit) readRequest(child *casefile.Opening) (*casefile.ChildReques
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			// The damage is in the parent's journal, so the discrepancy names the parent and not this case.
-			return nil, ca.audit.discrepancy(parent.Case, rec.Seq, journal.Unreadable(err))
+			return nil, ca.audit.discrepancy(parent.Case, rec.Seq, canonical.Unreadable(err))
 		}
 
 		for i := range entry.ChildRequests {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -28,7 +28,7 @@ func (a *audit) auditPlans() error {
 	}
 
 	// In a live store, the plans may be newer than the register that was audited.
-	hasGrown, err := a.HasRegisterGrown(a.district.Name)
+	hasGrown, err := a.HasConfigLogGrown(a.district.Name)
 	if err != nil {
 		return a.attribute(err, "", 0)
 	}
@@ -36,7 +36,7 @@ func (a *audit) auditPlans() error {
 		return nil
 	}
 
-	date := a.zone.FormatDate(register.PlanDate(damaged[0]))
+	date := a.zone.FormatDate(configlog.PlanDate(damaged[0]))
 	return a.discrepancy("", 0, i18n.T("the change scheduled for %s is missing, or is not the one that the register has recorded", date))
 }
 
@@ -64,7 +64,7 @@ func (a *audit) damagedPlans() ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if plan == nil || register.PlanDigest(plan) == digest {
+		if plan == nil || configlog.PlanDigest(plan) == digest {
 			continue
 		}
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -24,7 +24,7 @@ func (ca *caseAudit) auditPrivate() error {
 		return ca.discrepancy(values[0].Seq, i18n.T("an audit copy has no personal values, but this one has some"))
 	}
 
-	present := map[casefile.Commitment]bool{}
+	present := map[journal.Commitment]bool{}
 	for _, value := range values {
 		if isForSearch(value) {
 			continue
@@ -58,13 +58,13 @@ func (ca *caseAudit) auditPrivate() error {
 }
 
 // matchesCommitment reports whether a salt and a value are those from which a commitment was made.
-func matchesCommitment(commitment casefile.Commitment, salt, value []byte) bool {
+func matchesCommitment(commitment journal.Commitment, salt, value []byte) bool {
 	// record.Commitment pads or truncates the salt, so one of another length could give the same hash.
 	return len(salt) == len(record.Salt(nil)) && record.Commitment(salt, value) == commitment
 }
 
 // auditAbsent counts the values that the entries commit to but that are not present, and notes the first lost one.
-func (ca *caseAudit) auditAbsent(present map[casefile.Commitment]bool) error {
+func (ca *caseAudit) auditAbsent(present map[journal.Commitment]bool) error {
 	isChild := ca.c.Parent.Case != ""
 	for _, seq := range slices.Sorted(maps.Keys(ca.commitments)) {
 		for _, name := range slices.Sorted(maps.Keys(ca.commitments[seq])) {
@@ -102,7 +102,7 @@ const (
 // explainAbsence says why the case lacks a value. A relative sends the commitment even if it has erased the value, and
 // only its own journal records that. So the value is traced back through the cases that passed it on. No other erasure
 // counts, or a request could excuse a loss in its parent or in a sibling.
-func (ca *caseAudit) explainAbsence(value casefile.Commitment) (absence, error) {
+func (ca *caseAudit) explainAbsence(value journal.Commitment) (absence, error) {
 	if erasureOf(ca.entries, value) != nil {
 		return valueErased, nil
 	}
@@ -129,17 +129,17 @@ func (ca *caseAudit) explainAbsence(value casefile.Commitment) (absence, error) 
 
 		// A parent's erasure also covers the copies that it has already sent, but a child's does not.
 		erasure := erasureOf(entries, value)
-		if erasure != nil && (arrival.Actor == casefile.Parent || !erasure.At.After(arrival.At)) {
+		if erasure != nil && (arrival.Actor == journal.Parent || !erasure.At.After(arrival.At)) {
 			return valueErased, nil
 		}
 	}
 }
 
 // erasureOf returns the first entry that records the erasure of a value, or nil.
-func erasureOf(entries []casefile.Entry, value casefile.Commitment) *casefile.Entry {
-	namesValue := func(document casefile.Document) bool { return document.Commitment == value }
+func erasureOf(entries []journal.Entry, value journal.Commitment) *journal.Entry {
+	namesValue := func(document journal.Document) bool { return document.Commitment == value }
 	for i := range entries {
-		if entry := &entries[i]; entry.Kind == casefile.Erased && slices.ContainsFunc(entry.Documents, namesValue) {
+		if entry := &entries[i]; entry.Kind == journal.Erased && slices.ContainsFunc(entry.Documents, namesValue) {
 			return entry
 		}
 	}
@@ -148,33 +148,33 @@ func erasureOf(entries []casefile.Entry, value casefile.Commitment) *casefile.En
 
 // senderOf returns the parent or child from which a journal first got a value, and the entry that brought it. The
 // entry is nil if the value came from neither. A transfer does not count, because it sends no erased value.
-func senderOf(entries []casefile.Entry, value casefile.Commitment) (casefile.CaseRef, *casefile.Entry) {
-	var parent casefile.CaseRef
-	children := map[string]casefile.CaseRef{}
+func senderOf(entries []journal.Entry, value journal.Commitment) (journal.CaseRef, *journal.Entry) {
+	var parent journal.CaseRef
+	children := map[string]journal.CaseRef{}
 	for i := range entries {
 		entry := &entries[i]
 		if entry.Opening != nil {
 			parent = entry.Opening.Parent
 		}
 		for _, request := range entry.ChildRequests {
-			children[request.ID] = casefile.CaseRef{District: request.District, Case: request.ID}
+			children[request.ID] = journal.CaseRef{District: request.District, Case: request.ID}
 		}
 		if !commitsTo(entry, value) {
 			continue
 		}
 
-		if entry.Actor == casefile.Parent && parent.Case != "" {
+		if entry.Actor == journal.Parent && parent.Case != "" {
 			return parent, entry
 		}
-		if child, isChild := children[entry.Child.ID]; isChild && entry.Actor == casefile.Engine {
+		if child, isChild := children[entry.Child.ID]; isChild && entry.Actor == journal.Engine {
 			return child, entry
 		}
 		break
 	}
-	return casefile.CaseRef{}, nil
+	return journal.CaseRef{}, nil
 }
 
-func commitsTo(entry *casefile.Entry, value casefile.Commitment) bool {
+func commitsTo(entry *journal.Entry, value journal.Commitment) bool {
 	commitments := record.Commitments(entry)
 	hasValue := func(name string) bool { return commitments[name] == value }
 	return slices.ContainsFunc(slices.Sorted(maps.Keys(commitments)), hasValue)
@@ -182,7 +182,7 @@ func commitsTo(entry *casefile.Entry, value casefile.Commitment) bool {
 
 // readableJournal returns the entries of a relative. There are none if the store lacks the case, or if its journal is
 // damaged, which its own audit reports.
-func (ca *caseAudit) readableJournal(relative casefile.CaseRef) ([]casefile.Entry, error) {
+func (ca *caseAudit) readableJournal(relative journal.CaseRef) ([]journal.Entry, error) {
 	row, err := ca.rowOfRelative(relative, 1)
 	if err != nil {
 		return nil, err
@@ -191,9 +191,9 @@ func (ca *caseAudit) readableJournal(relative casefile.CaseRef) ([]casefile.Entr
 		return nil, nil
 	}
 
-	var entries []casefile.Entry
+	var entries []journal.Entry
 	for rec, err := range ca.Journal(record.KeyOf(row)) {
-		var entry casefile.Entry
+		var entry journal.Entry
 		if err == nil {
 			entry, err = record.DecodeEntry(rec)
 		}
@@ -210,7 +210,7 @@ func (ca *caseAudit) readableJournal(relative casefile.CaseRef) ([]casefile.Entr
 
 // auditAttachment compares the files of a document, if available, with the digests that were handed in. It does nothing
 // for a value that is not a document. A document whose value is not a list of files is a discrepancy.
-func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefile.Commitment) error {
+func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment journal.Commitment) error {
 	inEntry, isDocument := ca.attachments[commitment]
 	if !isDocument {
 		return nil
@@ -246,7 +246,7 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment casefi
 }
 
 // auditGoneFile adds a document that lacks a file to ca.lostFiles, unless the file is meant to be gone.
-func (ca *caseAudit) auditGoneFile(value store.PrivateValue, commitment casefile.Commitment) error {
+func (ca *caseAudit) auditGoneFile(value store.PrivateValue, commitment journal.Commitment) error {
 	if !ca.HasAttachments() { // an auditor who was not given the attachments cannot tell that one is lost
 		return nil
 	}

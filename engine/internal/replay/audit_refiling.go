@@ -84,7 +84,7 @@ func (ca *caseAudit) gainsByRepeating(similar *casefile.PredecessorBuilder) bool
 		return false
 	}
 
-	unsettledUntil := cmp.Or(ca.history.Settled, ca.state.KnownUntil(ca.now))
+	unsettledUntil := cmp.Or(ca.history.Resolved, ca.state.KnownUntil(ca.now))
 	wasDueSooner := func(timer sla.Timer) bool { return !timer.FirstDue.IsZero() && timer.FirstDue.Before(unsettledUntil) }
 	return slices.ContainsFunc(earlier.Timers, wasDueSooner) || len(ending.Objections) > 0
 }

@@ -9,9 +9,10 @@ import (
 	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -21,17 +22,17 @@ import (
 // auditPredecessor checks an opening's description of an earlier case against that case's journal. The earlier case is
 // either the one that it follows, or a namesake, which only the applicant's name links to it. It also sets
 // ca.earlier.
-func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
+func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 	opening := entry.Opening
 
 	// This much needs no earlier journal. An origin gives the holder of another case's receipt access to this case.
 	followsVoided := opening.Follows != "" && opening.Predecessor.Outcome == procedure.Cancelled
-	if opening.Origin != (casefile.Origin{}) && !entry.OpensSuccessor() && !followsVoided {
+	if opening.Origin != (journal.Origin{}) && !entry.OpensSuccessor() && !followsVoided {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
 
 	// A child follows no case, but it inherits the officers who are excluded from its parent.
-	var none casefile.Predecessor
+	var none journal.Predecessor
 	if opening.Parent.Case != "" {
 		none.Excluded = opening.Predecessor.Excluded
 	}
@@ -64,7 +65,7 @@ func (ca *caseAudit) auditPredecessor(entry *casefile.Entry) error {
 
 // auditPredecessorElsewhere is auditPredecessor for an earlier case of another district. It checks nothing unless the
 // store has that journal intact, so that each district can be audited alone.
-func (ca *caseAudit) auditPredecessorElsewhere(entry *casefile.Entry) error {
+func (ca *caseAudit) auditPredecessorElsewhere(entry *journal.Entry) error {
 	recorded := &entry.Opening.Predecessor
 	previous := recorded.Previous()
 
@@ -77,7 +78,7 @@ func (ca *caseAudit) auditPredecessorElsewhere(entry *casefile.Entry) error {
 		return err
 	}
 	earlier := past.Case()
-	state := ca.OtherRegister(previous.District)
+	state := ca.OtherConfigLog(previous.District)
 	if state == nil || earlier.Seq < recorded.Seq {
 		return nil
 	}
@@ -109,7 +110,7 @@ func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.Predecesso
 
 // feedPredecessor feeds past with the journal of a case up to the entry seq, if that case is in district.
 func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
-	row, err := ca.rowOfRelative(casefile.CaseRef{Case: id, District: district}, 1)
+	row, err := ca.rowOfRelative(journal.CaseRef{Case: id, District: district}, 1)
 	if err != nil {
 		return err
 	}
@@ -117,7 +118,7 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 		return nil
 	}
 	past.Number = row.Number.String()
-	if state := ca.OtherRegister(district); state != nil {
+	if state := ca.OtherConfigLog(district); state != nil {
 		past.Organisation = state.Timeline
 	}
 
@@ -132,10 +133,10 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 		// Damage here is a discrepancy of the earlier case, and not of this one.
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			return ca.audit.discrepancy(id, rec.Seq, journal.Unreadable(err))
+			return ca.audit.discrepancy(id, rec.Seq, canonical.Unreadable(err))
 		}
 		if err := past.Step(&entry); err != nil {
-			return ca.audit.discrepancy(id, rec.Seq, journal.Unreadable(err))
+			return ca.audit.discrepancy(id, rec.Seq, canonical.Unreadable(err))
 		}
 	}
 	return nil
@@ -144,10 +145,10 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 // auditGivenLimit checks that an opening has the time limit with which its parent requested it. A case without a parent
 // must have none. The replay takes the limit from the opening, and so would not notice a forged one. The limit is not
 // checked if this store lacks the request.
-func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
+func (ca *caseAudit) auditGivenLimit(entry *journal.Entry) error {
 	opening := entry.Opening
 
-	var want casefile.ChildRequest
+	var want journal.ChildRequest
 	if parent := opening.Parent; parent.Case != "" {
 		row, err := ca.rowOfRelative(parent, entry.Seq)
 		if err != nil {
@@ -170,10 +171,10 @@ func (ca *caseAudit) auditGivenLimit(entry *casefile.Entry) error {
 	}
 
 	if opening.Limit != want.Limit {
-		return ca.discrepancy(entry.Seq, journal.Differs("limit", opening.Limit, want.Limit))
+		return ca.discrepancy(entry.Seq, canonical.Differs("limit", opening.Limit, want.Limit))
 	}
 	if opening.Balance != want.Balance {
-		return ca.discrepancy(entry.Seq, journal.Differs("balance", opening.Balance, want.Balance))
+		return ca.discrepancy(entry.Seq, canonical.Differs("balance", opening.Balance, want.Balance))
 	}
 	return nil
 }
@@ -196,12 +197,12 @@ func (ca *caseAudit) auditChildNumbers() error {
 
 		// A restore may have lost other children of this case. So that no number is issued twice, a child that is
 		// opened afterwards has the epoch's mark in its number.
-		isMarked := slices.ContainsFunc(ca.state.Epochs(), func(epoch register.Epoch) bool {
+		isMarked := slices.ContainsFunc(ca.state.Epochs(), func(epoch configlog.Epoch) bool {
 			return row.Number == store.Number{Series: want.Series + epoch.ChildMark(ca.c.Opened), Count: want.Count}
 		})
 		if !isMarked {
 			// The wrong number is in the child's row, so the discrepancy names the child and its district.
-			d := ca.audit.discrepancy(child.ID, 1, journal.Differs("number", row.Number, want))
+			d := ca.audit.discrepancy(child.ID, 1, canonical.Differs("number", row.Number, want))
 			d.District = row.District
 			return d
 		}
@@ -212,14 +213,14 @@ func (ca *caseAudit) auditChildNumbers() error {
 // rowOfChild returns the row of a child, which is zero if this store does not have the child. A malformed id is a
 // discrepancy at the parent's entry seq.
 func (ca *caseAudit) rowOfChild(child *casefile.Child, seq int64) (*store.Row, error) {
-	return ca.rowOfRelative(casefile.CaseRef{Case: child.ID, District: child.District}, seq)
+	return ca.rowOfRelative(journal.CaseRef{Case: child.ID, District: child.District}, seq)
 }
 
 // rowOfRelative is rowOfChild for a child or the parent.
-func (ca *caseAudit) rowOfRelative(relative casefile.CaseRef, seq int64) (*store.Row, error) {
+func (ca *caseAudit) rowOfRelative(relative journal.CaseRef, seq int64) (*store.Row, error) {
 	key, err := record.Key(cmp.Or(relative.District, ca.row.District), relative.Case)
 	if err != nil {
-		return nil, ca.discrepancy(seq, journal.Unreadable(err))
+		return nil, ca.discrepancy(seq, canonical.Unreadable(err))
 	}
 
 	rows, err := ca.Rows([]store.Key{key})
@@ -234,7 +235,7 @@ func (ca *caseAudit) rowOfRelative(relative casefile.CaseRef, seq int64) (*store
 func (ca *caseAudit) auditSilence() error {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
-		if entry.Kind != casefile.ChildEnded {
+		if entry.Kind != journal.ChildEnded {
 			continue
 		}
 
@@ -256,7 +257,7 @@ func (ca *caseAudit) auditSilence() error {
 
 // endingOf returns the entry of a child that its parent's ChildEnded entry reports. It returns nil if it does not find
 // that entry intact: the child may be in another database, or a restore may have lost the entry.
-func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *casefile.Entry) (*casefile.Entry, error) {
+func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *journal.Entry) (*journal.Entry, error) {
 	row, err := ca.rowOfChild(child, childEnded.Seq)
 	if err != nil {
 		return nil, err
@@ -282,7 +283,7 @@ func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *casefile.Entry)
 
 // entryOfRelative returns an entry of the parent or of a child, whose row is given. It returns nil if it does not find
 // that entry intact.
-func (ca *caseAudit) entryOfRelative(row *store.Row, seq int64) (*casefile.Entry, error) {
+func (ca *caseAudit) entryOfRelative(row *store.Row, seq int64) (*journal.Entry, error) {
 	for rec, err := range ca.Journal(record.KeyOf(row)) {
 		if err != nil {
 			return nil, ca.attribute(err, row.Case.String(), rec.Seq)

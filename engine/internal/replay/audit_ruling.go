@@ -6,19 +6,20 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
+	"github.com/motcua/motcua/engine/internal/canonical"
 	"github.com/motcua/motcua/engine/internal/history"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // checkRuling checks the ruling of the next entry against the spans that the case had then, as the engine did. It
 // leaves the result in the input for the decision, and adds an allowed ruling to those that the verdict must list.
-func (ca *caseAudit) checkRuling(entry *casefile.Entry, input *casefile.RulingInput) error {
+func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInput) error {
 	past, err := history.Of(ca.state, ca.m, ca.entries, entry.At, ca.former...)
 	if err != nil {
-		return ca.discrepancy(entry.Seq, journal.Unreadable(err))
+		return ca.discrepancy(entry.Seq, canonical.Unreadable(err))
 	}
 	if err := ca.Link(past); err != nil {
 		return ca.attribute(err, ca.id, entry.Seq)
@@ -26,10 +27,10 @@ func (ca *caseAudit) checkRuling(entry *casefile.Entry, input *casefile.RulingIn
 
 	// A wait for a request in another district counts as one for an outside body while that district is not in the
 	// database. No journal says whether it was there at the time, so either answer may have been the engine's.
-	var before *account.Account
+	var before *attribution.Breakdown
 	for _, isElsewhere := range []bool{false, true} {
 		setElsewhere(past, isElsewhere)
-		before = account.Of(past)
+		before = attribution.Of(past)
 		input.Refusal = before.CheckRuling(entry.Actor, &input.Ruling)
 		if input.Refusal == nil {
 			break
@@ -63,22 +64,22 @@ func (ca *caseAudit) rulingActs() []act {
 		}
 
 		ruled := evidenceAct(auditview.CheckRuling, entry, entry.Actor, what)
-		ruled.gain = ca.excessMovedBy(entry)
+		ruled.gain = ca.overrunMovedBy(entry)
 		acts = append(acts, ruled)
 	}
 	return acts
 }
 
-// excessMovedBy returns how much of the case's excess would be another party's without a ruling or a revocation.
-func (ca *caseAudit) excessMovedBy(entry *casefile.Entry) (moved time.Duration) {
-	charged := map[account.Party]time.Duration{}
-	for _, row := range ca.account.Rows {
+// overrunMovedBy returns how much of the case's excess would be another party's without a ruling or a revocation.
+func (ca *caseAudit) overrunMovedBy(entry *journal.Entry) (moved time.Duration) {
+	charged := map[attribution.Party]time.Duration{}
+	for _, row := range ca.breakdown.Rows {
 		for _, charge := range row.Charges {
 			charged[charge.Party] += charge.Time
 		}
 	}
 
-	for _, row := range ca.account.Without(entry).Rows {
+	for _, row := range ca.breakdown.Without(entry).Rows {
 		for _, charge := range row.Charges {
 			kept := min(charge.Time, charged[charge.Party])
 			charged[charge.Party] -= kept
@@ -105,7 +106,7 @@ func setElsewhere(h *history.History, isElsewhere bool) {
 }
 
 // describeRuling says what a Ruled entry did. It names the entry, so that each ruling of a case has a line of its own.
-func (ca *caseAudit) describeRuling(entry *casefile.Entry) i18n.Text {
+func (ca *caseAudit) describeRuling(entry *journal.Entry) i18n.Text {
 	ruling := entry.Ruling
 	if ruling.Revokes != 0 {
 		return i18n.T("revoked the ruling of entry %d (entry %d)", ruling.Revokes, entry.Seq)

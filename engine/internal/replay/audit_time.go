@@ -7,9 +7,9 @@ import (
 
 	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // timeline follows the dates of a log. Only commands must be in order: the entry of a timer bears
@@ -17,10 +17,10 @@ import (
 type timeline struct {
 	latest time.Time // of the entries so far
 	// fences are the seals and restores that the log has not passed yet, by position.
-	fences []fence
-	seal   *heldSeal   // the latest seal that it has passed
-	epoch  time.Time   // the latest restore that it has passed
-	broken []*heldSeal // the seals whose end a restore has lost, in the order of their receipt
+	fences     []fence
+	checkpoint *heldCheckpoint   // the latest seal that it has passed
+	epoch      time.Time         // the latest restore that it has passed
+	broken     []*heldCheckpoint // the seals whose end a restore has lost, in the order of their receipt
 
 	outOfOrder int64 // commands on a virtual clock, which allows that
 	first      error // the first command that breaks a rule; reported if no root disagrees
@@ -28,9 +28,9 @@ type timeline struct {
 
 // fence is a position of the log, after which commands are later than a seal or a restore.
 type fence struct {
-	position int64
-	seal     *heldSeal // nil for a restore
-	at       time.Time
+	position   int64
+	checkpoint *heldCheckpoint // nil for a restore
+	at         time.Time
 }
 
 // newTimeline returns the timeline of the district's log, before its first entry.
@@ -41,12 +41,12 @@ func (a *audit) newTimeline() timeline {
 		return times
 	}
 
-	for i := range a.seals {
-		held := &a.seals[i]
+	for i := range a.checkpoints {
+		held := &a.checkpoints[i]
 		// If a restore has lost the end of a seal, other entries have taken those positions, so its size is no fence.
 		// auditCommandTime uses such a seal only for the entries that are said to have survived.
 		if held.lostLog == 0 {
-			times.fences = append(times.fences, fence{position: held.Log.N, seal: held, at: held.Received})
+			times.fences = append(times.fences, fence{position: held.Log.N, checkpoint: held, at: held.Received})
 		} else {
 			times.broken = append(times.broken, held)
 		}
@@ -66,16 +66,16 @@ func (t *timeline) passFences(position int64) {
 		t.fences = t.fences[1:]
 
 		switch {
-		case passed.seal == nil:
+		case passed.checkpoint == nil:
 			t.epoch = calendar.Later(t.epoch, passed.at)
-		case t.seal == nil || passed.at.After(t.seal.Received):
-			t.seal = passed.seal
+		case t.checkpoint == nil || passed.at.After(t.checkpoint.Received):
+			t.checkpoint = passed.checkpoint
 		}
 	}
 }
 
 // noteTime checks the date of the next entry of the log. It keeps the first discrepancy for auditTimes.
-func (a *audit) noteTime(leaf *record.Leaf, entry *casefile.Entry) {
+func (a *audit) noteTime(leaf *record.Leaf, entry *journal.Entry) {
 	times := &a.times
 	times.passFences(leaf.Position)
 	times.latest = calendar.Later(times.latest, entry.At)
@@ -83,7 +83,7 @@ func (a *audit) noteTime(leaf *record.Leaf, entry *casefile.Entry) {
 		return
 	}
 
-	isByCaller := entry.ByOfficer() || entry.Actor == casefile.Applicant || entry.Actor == casefile.Program
+	isByCaller := entry.ByOfficer() || entry.Actor == journal.Applicant || entry.Actor == journal.Program
 	isCommand := entry.Command != "" || isByCaller
 	if isCommand {
 		times.first = a.auditCommandTime(leaf, entry.At)
@@ -98,18 +98,18 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 
 	// times.seal is the latest intact seal that does not cover the command, so the command cannot be older than it. It
 	// is nil on a virtual clock, and until the log has passed a seal.
-	if times.seal != nil && isDatedBefore(times.seal.Received) {
-		covers := func(held *heldSeal) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
-		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.seal, covers); err != nil {
+	if times.checkpoint != nil && isDatedBefore(times.checkpoint.Received) {
+		covers := func(held *heldCheckpoint) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
+		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.checkpoint, covers); err != nil {
 			return err
 		}
 	}
 
 	// A command that a seal covered, and that is said to have survived a restore, cannot be newer than that seal.
-	if broken := a.brokenSealOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
+	if broken := a.brokenCheckpointOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
 		why := i18n.T("it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(dated))
-		d := a.sealDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
-		if err := failed(auditview.CheckSealLog, d); err != nil {
+		d := a.checkpointDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
+		if err := failed(auditview.CheckCheckpointLog, d); err != nil {
 			return err
 		}
 	}
@@ -134,9 +134,9 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	return failed(auditview.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
-// brokenSealOver returns the earliest of the broken seals whose entry at a position is said to have survived the
+// brokenCheckpointOver returns the earliest of the broken seals whose entry at a position is said to have survived the
 // restore, or nil. That entry must then be older than the seal.
-func (a *audit) brokenSealOver(position int64) *heldSeal {
+func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 	for _, s := range a.times.broken {
 		if position <= s.survived {
 			return s
@@ -148,11 +148,11 @@ func (a *audit) brokenSealOver(position int64) *heldSeal {
 // backdated completes d for an entry or record that is dated before a seal was received, although that seal is lacking
 // it. covers selects the seals that have it. The first of those shows by when it had been entered.
 func (a *audit) backdated(
-	d *auditview.Discrepancy, dated time.Time, lacking *heldSeal, covers func(*heldSeal) bool,
+	d *auditview.Discrepancy, dated time.Time, lacking *heldCheckpoint, covers func(*heldCheckpoint) bool,
 ) error {
-	var covering *heldSeal
-	for i := range a.seals {
-		later := &a.seals[i]
+	var covering *heldCheckpoint
+	for i := range a.checkpoints {
+		later := &a.checkpoints[i]
 		if later.Received.After(lacking.Received) && covers(later) {
 			covering = later
 			break
@@ -160,7 +160,7 @@ func (a *audit) backdated(
 	}
 
 	d.Message = i18n.T("it is dated %s, but was entered later", a.minute(dated))
-	return failed(auditview.CheckSealTime, a.sealDiscrepancy(d, lacking, lacking, covering))
+	return failed(auditview.CheckCheckpointTime, a.checkpointDiscrepancy(d, lacking, lacking, covering))
 }
 
 // auditTimes reports the first back-dated command, or else a back-dated register record.
@@ -173,18 +173,18 @@ func (a *audit) auditTimes() error {
 	}
 
 	// The latest seal that lacks a record gives the narrowest period in which the record was entered, so it goes first.
-	for i := range slices.Backward(a.seals) {
-		held := &a.seals[i]
+	for i := range slices.Backward(a.checkpoints) {
+		held := &a.checkpoints[i]
 		// If a restore has replaced records that a seal covers, the seal's size says nothing about the present ones.
-		coversAll := held.Register.N >= int64(len(a.records))
-		if held.lostRegister > 0 || coversAll {
+		coversAll := held.ConfigLog.N >= int64(len(a.records))
+		if held.lostConfigLog > 0 || coversAll {
 			continue
 		}
 
 		// It is enough to check the first record that the seal does not cover, because later records are no older.
-		next := &a.records[held.Register.N]
+		next := &a.records[held.ConfigLog.N]
 		if held.Received.Sub(next.At) > ClockTolerance {
-			covers := func(later *heldSeal) bool { return later.Register.N >= next.Position }
+			covers := func(later *heldCheckpoint) bool { return later.ConfigLog.N >= next.Position }
 			return a.backdated(a.discrepancy("", next.Position, i18n.Text{}), next.At, held, covers)
 		}
 	}

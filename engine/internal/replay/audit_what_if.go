@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/sla"
 )
 
 // whatIf counts one case again without some of its acts.
 type whatIf struct {
 	*caseAudit
-	entries []casefile.Entry // with those that have fallen due, but are not written yet
+	entries []journal.Entry // with those that have fallen due, but are not written yet
 	now     time.Time
 	err     error // the first
 }
@@ -23,9 +24,9 @@ func (ca *caseAudit) newWhatIf() *whatIf {
 
 	// The result must not depend on whether timers have been processed (law 5). An ended case can only have entries
 	// due from a corrected calendar.
-	if !ca.c.Ended() || len(ca.history.Recounts) > 0 {
-		var due casefile.Decision
-		w.err = casefile.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, w.now, &due)
+	if !ca.c.Ended() || len(ca.history.Recalculations) > 0 {
+		var due decider.Decision
+		w.err = decider.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, w.now, &due)
 		w.entries = slices.Concat(ca.entries, due.Entries)
 	}
 	return w
@@ -81,12 +82,12 @@ const (
 // isWorseWithout reports whether the case would have a worse result without some acts. If the what-if fails, the
 // error is kept in w.err.
 func (w *whatIf) isWorseWithout(acts ...act) bool {
-	var premises casefile.Premises
+	var assumptions decider.Assumptions
 	for _, undone := range acts {
-		undone.undo(&premises)
+		undone.undo(&assumptions)
 	}
 
-	runs, err := casefile.WhatIf(premises, w.state, w.history.Case, w.entries, w.now)
+	runs, err := decider.WhatIf(assumptions, w.state, w.history.Case, w.entries, w.now)
 	w.err = cmp.Or(w.err, err)
 
 	// Any late run of a case timer makes the case late, and so does a late step if the procedure has no timers.
@@ -94,7 +95,7 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 	var actual, supposed, actualStep, supposedStep result
 	for _, run := range runs {
 		switch {
-		case run.Timer != sla.Step || len(w.m.Deadlines()) == 0:
+		case run.Timer != sla.StepTimer || len(w.m.Deadlines()) == 0:
 			actual = max(actual, resultIf(run.WasLate, late))
 			supposed = max(supposed, resultIf(run.WouldBeLate, late))
 		case !w.c.Ended():
@@ -106,7 +107,7 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 	supposed = max(supposed, supposedStep)
 
 	// No shared figure counts a confidential case, so an act that made the case confidential hides its lateness.
-	becameConfidential := w.m.Confidential && premises.Machine != nil && !premises.Machine.Confidential
+	becameConfidential := w.m.Confidential && assumptions.Machine != nil && !assumptions.Machine.Confidential
 	if becameConfidential {
 		actual = onTime
 	}

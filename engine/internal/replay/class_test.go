@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 func TestForgedClassesAreCaught(t *testing.T) {
@@ -33,7 +33,7 @@ func TestForgedClassesAreCaught(t *testing.T) {
 			w.start(s)
 			w.play(load(monday.Add(-2*time.Hour), "", hills), load(monday.Add(-time.Hour), "", wardFile+"\nprovince: north\n"))
 
-			w.start(forger{s, t, func(e *casefile.Entry) { e.Classes = x.classes }})
+			w.start(forger{s, t, func(e *journal.Entry) { e.Classes = x.classes }})
 			w.play(step{"open", monday, func(w *ward) error {
 				opening := engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"place": x.place}}}
 				_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), opening)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // The opening is forged to come from a case of another district. The audit always fails, but blames the consent only
@@ -30,8 +30,8 @@ func TestTheAuditChecksWhoseCaseADistrictTook(t *testing.T) {
 			w := newWard(t, s)
 			w.play(load(monday.Add(-2*time.Hour), "", town), load(monday.Add(-time.Hour), "", wardFile+"\n"+x.consent+"\n"))
 
-			parent := casefile.CaseRef{Case: "01990000-0000-7000-8000-000000000001", District: x.sender}
-			w.start(forger{s, t, func(e *casefile.Entry) { e.Opening.Parent = parent }})
+			parent := journal.CaseRef{Case: "01990000-0000-7000-8000-000000000001", District: x.sender}
+			w.start(forger{s, t, func(e *journal.Entry) { e.Opening.Parent = parent }})
 			w.play(step{"open", monday, func(w *ward) error {
 				opening := engine.Opening{Procedure: "permit", Command: engine.Command{Input: map[string]any{"name": "Lê Hà"}}}
 				_, err := w.as("an", auth.SignedIn).OpenCase(w.Context(), opening)

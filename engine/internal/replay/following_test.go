@@ -8,10 +8,11 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/core"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // A request records a suspension by the second entry of its parent, which has only its opening.
@@ -23,8 +24,8 @@ func TestANoticeThatTheParentNeverSentIsCaught(t *testing.T) {
 	forge := step{"forge", monday.Add(2 * time.Hour), func(w *ward) error {
 		parent, err := w.engine.Operator().Case(w.Context(), id("house"))
 		must(w, err)
-		cmd := &casefile.Command{
-			Event: casefile.EventParentSuspended, Actor: casefile.Parent, Sender: casefile.Sender{Case: parent.ID, Seq: 2}, SentAt: w.now,
+		cmd := &decider.Command{
+			Event: journal.EventParentSuspended, Actor: journal.Parent, Sender: decider.Sender{Case: parent.ID, Seq: 2}, SentAt: w.now,
 		}
 		request := txn.Target{Key: record.CaseKey("ward", parent.Children[0].ID), At: w.now}
 		_, err = core.Unwrap(w.engine).Node.Cases.Execute(w.Context(), request, cmd, nil)
@@ -38,7 +39,7 @@ func TestANoticeThatTheParentNeverSentIsCaught(t *testing.T) {
 		"the parent has no such entry": {[]step{forge}, true},
 		"the parent writes it later": {[]step{
 			forge,
-			command(monday.Add(3*time.Hour), "house", "binh", auth.SignedIn, engine.Command{Event: casefile.EventClaim}),
+			command(monday.Add(3*time.Hour), "house", "binh", auth.SignedIn, engine.Command{Event: journal.EventClaim}),
 		}, true},
 		"a restore came before":         {[]step{recordRestore(monday.Add(time.Hour), "an"), forge}, true},
 		"a restore may have lost it":    {[]step{forge, recordRestore(monday.Add(3*time.Hour), "an")}, false},

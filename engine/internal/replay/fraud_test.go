@@ -95,11 +95,11 @@ var frauds = []attack{
 	}},
 	{"a unit's excess is removed from the totals", func(s *scene) {
 		s.db.exec(s, "update @total set excess = 0, over = 0")
-		s.isCaught(s.seals, auditview.CheckSummary, "the totals for overviews")
+		s.isCaught(s.checkpoints, auditview.CheckSummary, "the totals for overviews")
 	}},
 	{"a month is hidden from overviews", func(s *scene) {
 		s.db.exec(s, "delete from @revision")
-		s.isCaught(s.seals, auditview.CheckSummary, "the totals for overviews")
+		s.isCaught(s.checkpoints, auditview.CheckSummary, "the totals for overviews")
 	}},
 	{"the figures of a late case are replaced by those of a punctual one", func(s *scene) {
 		late := s.summaryOf("late")
@@ -164,14 +164,14 @@ var frauds = []attack{
 		for _, table := range tables {
 			s.db.exec(s, "create table earlier_"+table+" as select * from "+table)
 		}
-		s.play(move(thursday.Add(time.Hour), "idle", "pass", "binh"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
+		s.play(transition(thursday.Add(time.Hour), "idle", "pass", "binh"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
 		s.passes()
 		for _, table := range tables {
 			s.db.exec(s, "insert or replace into "+table+" select * from earlier_"+table)
 			s.db.exec(s, "drop table earlier_"+table)
 		}
 		s.db.exec(s, "update journal set case_id = cast($1 as blob) where case_id = unhex($1, '-') and seq > 3", id("idle"))
-		s.isCaught(s.seals, auditview.CheckRules, "the entries that the cases show are not those of the district's log")
+		s.isCaught(s.checkpoints, auditview.CheckRules, "the entries that the cases show are not those of the district's log")
 	}},
 	{"a summary is passed off as not yet renewed", func(s *scene) {
 		s.db.exec(s, "delete from @reader where reader = 'summary'") // the summaries lag behind
@@ -181,7 +181,7 @@ var frauds = []attack{
 		s.onBoth(auditview.CheckSummary, "in case lists")
 	}},
 	{"summaries are removed that the cursor has passed", func(s *scene) {
-		s.play(open(thursday, "new"), fireTimers(thursday), move(thursday, "new", "pass", "an"))
+		s.play(open(thursday, "new"), fireTimers(thursday), transition(thursday, "new", "pass", "an"))
 		s.db.exec(s, "update @reader set position = (select max(position) - 1 from @journal) where reader = 'summary'")
 		s.onBoth("")
 		s.db.exec(s, "delete from @summary where opened_at = (select max(opened_at) from @summary)")
@@ -281,7 +281,7 @@ var frauds = []attack{
 
 		s.rewrite(week()[:2]) // another restore, to which the operator gives the same id
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		accepted, _ = auditOf(s, s.store, s.seals).Accept(code)
+		accepted, _ = auditOf(s, s.store, s.checkpoints).Accept(code)
 		expect(s, accepted, auditview.CheckLost)
 	}},
 	{"sealed records of the register are lost", func(s *scene) {
@@ -295,13 +295,13 @@ var frauds = []attack{
 		s.play(witness(thursday.Add(time.Hour))) // a second witness of the same history
 		s.onBoth("", "according to 4 seals")
 
-		first := s.seals["ward"]
-		s.seals = archive{}
+		first := s.checkpoints["ward"]
+		s.checkpoints = archive{}
 		s.rewrite(without(week(), "idle"))
 		s.play(witness(thursday.Add(2 * time.Hour)))
 		s.onBoth("", "according to 1 seal") // the second witness alone sees nothing
-		s.seals["ward"] = append(first, s.seals["ward"]...)
-		s.onBoth(auditview.CheckSealLog)
+		s.checkpoints["ward"] = append(first, s.checkpoints["ward"]...)
+		s.onBoth(auditview.CheckCheckpointLog)
 	}},
 	{"a personal value is changed, or hidden from searches", func(s *scene) {
 		s.play(erase(thursday, "idle", "an"))
@@ -320,7 +320,7 @@ var frauds = []attack{
 		withScan := strings.NewReplacer(
 			"version: 1", "version: 2",
 			"needs: [name]", "needs: [name, scan]",
-			"clocks:", "documents: {scan: Bản chụp | Scan}\nclocks:",
+			"timers:", "documents: {scan: Bản chụp | Scan}\ntimers:",
 		)
 		s.play(publish(thursday, withScan.Replace(permit)), load(thursday, "an", strings.Replace(wardFile, "version: 1", "version: 2", 1)))
 		s.play(step{"scan", thursday.Add(time.Hour), func(w *ward) error {
@@ -382,7 +382,7 @@ func TestObsoleteSummariesAreNotShown(t *testing.T) {
 	rows, err := w.store.Summaries(t.Context(), store.SummaryQuery{District: "ward", Status: store.Ended, Limit: 2})
 	must(t, err)
 	for _, row := range rows {
-		row.Edition, row.SettledLate = 0, false
+		row.Edition, row.ResolvedLate = 0, false
 		must(t, w.store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{row}))
 	}
 	if v := expect(t, auditOf(t, w.store, nil), ""); v.Entries <= 1000 {

@@ -23,6 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -53,7 +54,7 @@ func migrate(w *ward) error {
 }
 
 // forgeMigration returns a district whose migration was altered, and then stored with fresh hashes and a row to match.
-func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward {
+func forgeMigration(t *testing.T, alter func(w *ward, e *journal.Entry)) *ward {
 	ctx, honest, w := t.Context(), beforeMigration(t), beforeMigration(t)
 	honest.play(step{"migrate", migrationTime, migrate})
 	key := uuid.MustParse(id("a"))
@@ -62,7 +63,7 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward 
 	folded, err := record.Fold(&loaded[0])
 	must(t, err)
 	row, c, head := loaded[0].Row, folded.Case, folded.Head
-	var e casefile.Entry
+	var e journal.Entry
 	for rec, err := range honest.store.Journal(ctx, "ward", key, c.Seq) {
 		must(t, err)
 		e, err = record.DecodeEntry(rec)
@@ -71,7 +72,7 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward 
 	alter(w, &e)
 	rec, err := record.EncodeEntry(head, &e)
 	must(t, err)
-	change := store.Change{Expect: c.Seq, Since: c.At, Register: e.Register, Entries: []store.Record{rec}}
+	change := store.Change{Expect: c.Seq, Since: c.At, ConfigLog: e.ConfigLog, Entries: []store.Record{rec}}
 	if casefile.Apply(c, &e) != nil {
 		c.Seq, c.At = e.Seq, e.At
 	}
@@ -99,21 +100,21 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *casefile.Entry)) *ward 
 // decide by, but refuses what no migration may do.
 func TestAForgedMigrationIsCaught(t *testing.T) {
 	for name, x := range map[string]struct {
-		alter            func(w *ward, e *casefile.Entry)
+		alter            func(w *ward, e *journal.Entry)
 		isSound, isProof bool
 	}{
-		"none":              {func(*ward, *casefile.Entry) {}, true, true},
-		"a later due":       {func(_ *ward, e *casefile.Entry) { e.TimerChanges[1].Due = e.TimerChanges[1].Due.Add(day) }, false, true},
-		"by the holder":     {func(_ *ward, e *casefile.Entry) { e.Migration.By = "binh" }, false, true},
-		"by a stranger":     {func(_ *ward, e *casefile.Entry) { e.Migration.By = "province:x" }, false, true},
-		"a lifted overdue":  {func(_ *ward, e *casefile.Entry) { e.TimerChanges[0].DueAhead = true }, false, false},
-		"a missed due":      {func(_ *ward, e *casefile.Entry) { e.TimerChanges[0].Due = e.At.Add(day) }, false, false},
-		"past the signing":  {func(_ *ward, e *casefile.Entry) { e.To, e.Outcome = "done", "done" }, false, false},
-		"to another holder": {func(_ *ward, e *casefile.Entry) { e.Holder.Unit = "office" }, false, false},
-		"under older rules": {func(_ *ward, e *casefile.Entry) { e.Rules = 1 }, false, true},
-		"under later rules": {func(_ *ward, e *casefile.Entry) { e.Rules++ }, false, true},
-		"in a note":         {func(_ *ward, e *casefile.Entry) { e.Kind = casefile.Noted }, false, false},
-		"to a version that is not in force": {func(w *ward, e *casefile.Entry) {
+		"none":              {func(*ward, *journal.Entry) {}, true, true},
+		"a later due":       {func(_ *ward, e *journal.Entry) { e.TimerChanges[1].Due = e.TimerChanges[1].Due.Add(day) }, false, true},
+		"by the holder":     {func(_ *ward, e *journal.Entry) { e.Migration.By = "binh" }, false, true},
+		"by a stranger":     {func(_ *ward, e *journal.Entry) { e.Migration.By = "province:x" }, false, true},
+		"a lifted overdue":  {func(_ *ward, e *journal.Entry) { e.TimerChanges[0].DueAhead = true }, false, false},
+		"a missed due":      {func(_ *ward, e *journal.Entry) { e.TimerChanges[0].Due = e.At.Add(day) }, false, false},
+		"past the signing":  {func(_ *ward, e *journal.Entry) { e.To, e.Outcome = "done", "done" }, false, false},
+		"to another holder": {func(_ *ward, e *journal.Entry) { e.Assignee.Unit = "office" }, false, false},
+		"under older rules": {func(_ *ward, e *journal.Entry) { e.Rules = 1 }, false, true},
+		"under later rules": {func(_ *ward, e *journal.Entry) { e.Rules++ }, false, true},
+		"in a note":         {func(_ *ward, e *journal.Entry) { e.Kind = journal.Noted }, false, false},
+		"to a version that is not in force": {func(w *ward, e *journal.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 3)
 			must(w, err)
 			e.Migration.Version, e.Migration.RulesHash, e.Migration.TextsHash = 3, p.RulesHash, p.TextsHash
@@ -156,12 +157,12 @@ func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
 	w.play(
 		load(monday.Add(time.Minute), "an", longer.Replace(wardFile)),
 		migrateTo(monday.Add(time.Hour), 2),
-		move(monday.Add(4*day), "a", "pass", "an"),
+		transition(monday.Add(4*day), "a", "pass", "an"),
 	)
 
 	verdict := auditOf(t, w.store, nil)
 	isMigration := func(f auditview.AuditFinding) bool { return f.Check == auditview.CheckMigration }
-	if !slices.ContainsFunc(verdict.Findings, isMigration) || verdict.Figures[0].FirstPromises[casefile.FirstPromiseLate] != 1 {
+	if !slices.ContainsFunc(verdict.Findings, isMigration) || verdict.Figures[0].OriginalDues[casefile.OriginalDueLate] != 1 {
 		t.Errorf("the audit:\n%s", render.Text(verdict, "en"))
 	}
 }
@@ -207,7 +208,7 @@ func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
 type forger struct {
 	store.Store
 	t     *testing.T
-	alter func(e *casefile.Entry)
+	alter func(e *journal.Entry)
 }
 
 func (s forger) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
@@ -226,12 +227,12 @@ func (s forger) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 func TestAForgedOpeningIsCaught(t *testing.T) {
 	for name, x := range map[string]struct {
 		at    time.Time
-		alter func(w *ward, e *casefile.Entry)
+		alter func(w *ward, e *journal.Entry)
 		want  string
 	}{
-		"as it is":          {monday.Add(time.Hour), func(*ward, *casefile.Entry) {}, ""},
-		"under older rules": {monday.Add(time.Hour), func(_ *ward, e *casefile.Entry) { e.Rules = 3 }, "which this version of motcua does not know"},
-		"under a version that was only published": {monday.Add(time.Hour), func(w *ward, e *casefile.Entry) {
+		"as it is":          {monday.Add(time.Hour), func(*ward, *journal.Entry) {}, ""},
+		"under older rules": {monday.Add(time.Hour), func(_ *ward, e *journal.Entry) { e.Rules = 3 }, "which this version of motcua does not know"},
+		"under a version that was only published": {monday.Add(time.Hour), func(w *ward, e *journal.Entry) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 2)
 			must(w, err)
 			e.Opening.Version, e.Opening.RulesHash = 2, p.RulesHash
@@ -244,7 +245,7 @@ func TestAForgedOpeningIsCaught(t *testing.T) {
 			second := strings.Replace(permit, "version: 1", "version: 2", 1)
 			_, err := admin.For(w.engine.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(second)})
 			must(t, err)
-			w.start(forger{s, t, func(e *casefile.Entry) { x.alter(w, e) }})
+			w.start(forger{s, t, func(e *journal.Entry) { x.alter(w, e) }})
 			w.play(open(x.at, "b"))
 			if v := auditOf(t, s, nil); v.OK != (x.want == "") || !v.OK && !strings.Contains(v.FirstDiscrepancy.English, x.want) {
 				t.Errorf("the audit:\n%s", render.Text(v, "en"))

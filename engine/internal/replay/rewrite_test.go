@@ -24,10 +24,10 @@ import (
 
 // history is a random honest history, and its witness's seals. It ends with a seal.
 type history struct {
-	steps []step // that have survived, without the witness's
-	seals archive
-	end   time.Time // of the last seal
-	quiet time.Time // nothing was written from then until the last seal
+	steps       []step // that have survived, without the witness's
+	checkpoints archive
+	end         time.Time // of the last seal
+	quiet       time.Time // nothing was written from then until the last seal
 }
 
 // newHistory plays a history and returns its store. One in three loses its tail in a recorded restore.
@@ -44,7 +44,7 @@ func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 	}
 	fireTimersInOrder := func(at time.Time) { // a sweep takes cases in any order, and a forger needs the same log each time
 		for _, name := range cases {
-			play(move(at, name, "sign", "binh"))
+			play(transition(at, name, "sign", "binh"))
 		}
 		play(fireTimers(at))
 	}
@@ -57,9 +57,9 @@ func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 				cases = append(cases, "case "+strconv.Itoa(len(cases)))
 				play(open(at, cases[len(cases)-1]))
 			case kind < 6:
-				play(move(at, name, "pass", "an"))
+				play(transition(at, name, "pass", "an"))
 			case kind < 8:
-				play(move(at, name, "sign", "chi"))
+				play(transition(at, name, "sign", "chi"))
 			case kind < 9:
 				play(erase(at, name, "an"))
 			case kind < 10:
@@ -92,7 +92,7 @@ func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 	fireTimersInOrder(now.Add(time.Hour))
 	h.quiet, h.end = now.Add(time.Hour), now.Add(3*time.Hour)
 	play(witness(h.end))
-	h.seals = w.seals
+	h.checkpoints = w.checkpoints
 	return h, w.store
 }
 
@@ -163,20 +163,20 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		return forge(t, append([]step{first}, h.steps[1:]...)...).store
 	},
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a command is dated before the last seal
-		return h.then(t, move(between(r, h.quiet, h.end), "last", "pass", "an")).store
+		return h.then(t, transition(between(r, h.quiet, h.end), "last", "pass", "an")).store
 	},
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // and so is a register record
 		return h.then(t, load(between(r, h.quiet, h.end), "an", closedOn("2026-12-01"))).store
 	},
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a command is dated after the last seal, but before a later entry
 		later := h.end.Add(time.Hour)
-		return h.then(t, open(later, "new"), move(between(r, h.end, later), "last", "pass", "an")).store
+		return h.then(t, open(later, "new"), transition(between(r, h.end, later), "last", "pass", "an")).store
 	},
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a command is dated into the hours that a restore lost
 		w, at := h.then(t), between(r, h.end, h.end.Add(time.Hour))
 		found, err := w.store.Districts(t.Context(), "ward")
 		must(t, err)
-		w.play(move(at, "last", "pass", "an"), recordRestoreTo(h.end.Add(time.Hour), "chi", found[0].Log))
+		w.play(transition(at, "last", "pass", "an"), recordRestoreTo(h.end.Add(time.Hour), "chi", found[0].Log))
 		return w.store
 	},
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a list says something else
@@ -186,7 +186,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		row := rows[r.IntN(len(rows))]
 		switch {
 		case row.Outcome != "":
-			row.SettledLate = !row.SettledLate
+			row.ResolvedLate = !row.ResolvedLate
 		case r.IntN(2) == 0:
 			row.Late = time.Time{}
 		default:
@@ -218,13 +218,13 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	},
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // past days are closed, so that a late case is on time
 		at := march(23, 9) // after every history
-		return h.then(t, open(at, "slow"), move(at, "slow", "pass", "an"),
-			load(at.Add(3*day), "an", closedOn("2026-03-24")), move(at.Add(3*day+time.Hour), "slow", "sign", "chi")).store
+		return h.then(t, open(at, "slow"), transition(at, "slow", "pass", "an"),
+			load(at.Add(3*day), "an", closedOn("2026-03-24")), transition(at.Add(3*day+time.Hour), "slow", "sign", "chi")).store
 	},
 	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // a day is closed beforehand, so that no first promise shows it
 		at := march(23, 9)
 		return h.then(t, load(at.Add(-time.Hour), "an", closedOn("2026-03-24")),
-			open(at, "slow"), move(at, "slow", "pass", "an"), move(at.Add(3*day), "slow", "sign", "chi")).store
+			open(at, "slow"), transition(at, "slow", "pass", "an"), transition(at.Add(3*day), "slow", "sign", "chi")).store
 	},
 }
 
@@ -252,20 +252,20 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 	for seed, done := uint64(0), 0; done < total; seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		h, honest := newHistory(t, r)
-		if v := auditOf(t, honest, h.seals); caughtBy(v) != "" || v.Seals == nil {
+		if v := auditOf(t, honest, h.checkpoints); caughtBy(v) != "" || v.Checkpoints == nil {
 			t.Fatalf("history %d is honest:\n%s", seed, render.Text(v, i18n.EN))
 		}
-		if v := auditOf(t, forge(t, h.steps...).store, h.seals); caughtBy(v) != "" { // otherwise forging alone would be caught
+		if v := auditOf(t, forge(t, h.steps...).store, h.checkpoints); caughtBy(v) != "" { // otherwise forging alone would be caught
 			t.Fatalf("history %d is forged without a change:\n%s", seed, render.Text(v, i18n.EN))
 		}
 		for i, rewrite := range rewrites {
 			forged := rewrite(t, r, &h)
-			check := caughtBy(auditOf(t, forged, h.seals))
+			check := caughtBy(auditOf(t, forged, h.checkpoints))
 			if check == "" {
 				t.Fatalf("history %d: rewrite %d passes", seed, i)
 			}
 			if caught[check]++; !needed[check] {
-				replay.Without(check, func() { needed[check] = caughtBy(auditOf(t, forged, h.seals)) == "" })
+				replay.Without(check, func() { needed[check] = caughtBy(auditOf(t, forged, h.checkpoints)) == "" })
 			}
 			done++
 		}
@@ -273,7 +273,7 @@ func TestRewritesOfSealedHistory(t *testing.T) {
 	t.Logf("caught by each check: %v", caught)
 	for _, check := range []auditview.Check{
 		auditview.CheckClock, auditview.CheckOrder, auditview.CheckSummary, auditview.CheckNames, auditview.CheckClosure, auditview.CheckCommandLine, auditview.CheckRestore,
-		auditview.CheckSealLog, auditview.CheckSealRegister, auditview.CheckSealTime, auditview.CheckSealOrigin,
+		auditview.CheckCheckpointLog, auditview.CheckCheckpointConfigLog, auditview.CheckCheckpointTime, auditview.CheckCheckpointOrigin,
 	} {
 		if !needed[check] {
 			t.Errorf("no rewrite passes without the check %q", check)

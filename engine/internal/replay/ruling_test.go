@@ -9,10 +9,11 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit/auditview"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // excuse has a head excuse a period of a case.
@@ -25,10 +26,10 @@ func excuse(at time.Time, name, head string, from, to time.Time) step {
 // the one that Decide gives, and has the right hash.
 func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 	return step{"forge", at, func(w *ward) error {
-		cmd := &casefile.Command{
-			ID: uuid.NewString(), Event: casefile.EventRule, Actor: head, Channel: casefile.ChannelSignIn,
-			Inputs: []casefile.Input{{Name: engine.KeyReason, Text: "a storm", Commitment: casefile.Commitment{1}}},
-			Ruling: &casefile.RulingInput{Ruling: casefile.Ruling{From: from, To: to}},
+		cmd := &decider.Command{
+			ID: uuid.NewString(), Event: journal.EventRule, Actor: head, Channel: journal.ChannelSignIn,
+			Inputs: []journal.Input{{Name: engine.KeyReason, Text: "a storm", Commitment: journal.Commitment{1}}},
+			Ruling: &decider.RulingInput{Ruling: journal.Ruling{From: from, To: to}},
 		}
 		forger := node.New(node.Config{Store: w.store, LocalNow: func() time.Time { return at }, Skew: -1})
 		result, err := forger.Cases.Execute(w.Context(), txn.Target{Key: record.CaseKey("ward", id(name)), At: at}, cmd, nil)

@@ -19,7 +19,7 @@ var consultation = []string{
     waits_for: child
     within: 4 working days
     opens: {planning: {at: boss, within: 3 working days}}
-    moves:
+    transitions:
       answered: {title: Đã trả lời | Answered, after: all children, to: check}
       rework: {title: Làm lại | Rework, needs: [reason], to: check}
   lacking:

@@ -56,7 +56,7 @@ func TestForgedStorageIsCaught(t *testing.T) {
 			if x.want == "" {
 				s.hasNoFindings()
 			} else {
-				s.isCaught(s.seals, auditview.CheckStorage, x.want)
+				s.isCaught(s.checkpoints, auditview.CheckStorage, x.want)
 			}
 		})
 	}
@@ -77,16 +77,16 @@ func TestAnOldCopyIsCountedAsOfTheNewestSeal(t *testing.T) {
 	}
 	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
 	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
-		v := expect(t, auditOf(t, old, w.seals), "",
+		v := expect(t, auditOf(t, old, w.checkpoints), "",
 			"Counted as of 02/03/2026 10:00. The database is dated 02/03/2026 10:00, and the newest seal was received on 02/03/2026 09:00.")
 		if !v.AsOf.Equal(copied) || v.Figures[0].Overdue != 0 {
 			t.Errorf("under an older seal: as of %v, %+v", v.AsOf, v.Figures)
 		}
 
-		again := w.seals["ward"][0]
+		again := w.checkpoints["ward"][0]
 		again.Received = friday
-		w.seals["ward"] = append(w.seals["ward"], again)
-		v = expect(t, auditOf(t, old, w.seals), "",
+		w.checkpoints["ward"] = append(w.checkpoints["ward"], again)
+		v = expect(t, auditOf(t, old, w.checkpoints), "",
 			"Counted as of 06/03/2026 09:00. The database is dated 02/03/2026 10:00, and the newest seal was received on 06/03/2026 09:00.")
 		if !v.AsOf.Equal(friday) || v.Figures[0].Overdue != 1 {
 			t.Errorf("under a newer seal: as of %v, %+v", v.AsOf, v.Figures)
@@ -101,7 +101,7 @@ func TestASealOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
 	yardFile := strings.Replace(wardFile, "district: ward", "district: yard", 1)
 	w.play(load(monday.Add(-2*time.Hour), "an", yardFile), load(monday.Add(-time.Hour), "an", wardFile))
 	w.play(open(monday, "shelved"), fireTimers(monday), witness(monday))
-	w.seals["yard"][0].Received = monday.Add(4 * day)
+	w.checkpoints["yard"][0].Received = monday.Add(4 * day)
 
 	copied := monday.Add(time.Hour)
 	w.now = copied
@@ -111,7 +111,7 @@ func TestASealOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
 	}
 	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
 	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
-		v := expect(t, auditOf(t, old, w.seals), "", "A seal advances the time only for its own district.")
+		v := expect(t, auditOf(t, old, w.checkpoints), "", "A seal advances the time only for its own district.")
 		for _, figures := range v.Figures {
 			if figures.Overdue != 0 {
 				t.Errorf("figures = %+v, want no overdue case", figures)

@@ -39,7 +39,7 @@ func wardOfManyProcedures(t *testing.T) *ward {
 	const code = "\ncode: \"1.000001\""
 	first := strings.NewReplacer(
 		"version: 1", "version: 1"+code,
-		"clocks:", "documents: {proof: {title: Giấy | Proof, result_of: supplier}}\nclocks:",
+		"timers:", "documents: {proof: {title: Giấy | Proof, result_of: supplier}}\ntimers:",
 		"    owner: boss", "    owner: boss\n    opens: {part: {procedure: part, with: {name: name}}}",
 		"issues: result,", "after: all children,",
 		"{title: Trình | Pass,", "{title: Trình | Pass, needs: [proof],",

@@ -9,13 +9,14 @@ import (
 	"github.com/gowebpki/jcs"
 
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -27,9 +28,9 @@ type Verified struct {
 	// Proof is the file that was checked.
 	Proof auditview.CaseProof
 	// Journal has the decoded entries of the proof.
-	Journal []casefile.Entry
-	// Register has only the calendars and units of the proof.
-	Register *register.State
+	Journal []journal.Entry
+	// ConfigLog has only the calendars and units of the proof.
+	ConfigLog *configlog.State
 }
 
 var errMalformedProof = i18n.NewError("the file has a field that is unknown, missing or malformed")
@@ -43,7 +44,7 @@ const incompatibleFormat = "motcua-proof-1"
 // Verify checks the JSON of an [auditview.CaseProof], by the steps in docs/reference/proofs.md. If seals is not nil, the
 // proof's seal must be among them, and not contradict an earlier one. A proof that fails is no error: the error means
 // that the file is not a proof in this format, or that seals cannot be read.
-func Verify(file []byte, seals seal.Archive) (Verified, error) {
+func Verify(file []byte, checkpoints checkpoint.Archive) (Verified, error) {
 	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
 	if err := checkFormat(file); err != nil {
 		return Verified{}, err
@@ -54,8 +55,8 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 		return rejectedProof(err), nil
 	}
 
-	if seals != nil {
-		kept, err := seals.Seals(v.seal.District)
+	if checkpoints != nil {
+		kept, err := checkpoints.Checkpoints(v.checkpoint.District)
 		if err != nil {
 			return Verified{}, err
 		}
@@ -65,7 +66,7 @@ func Verify(file []byte, seals seal.Archive) (Verified, error) {
 	}
 
 	v.doc.OK = true
-	return Verified{ProofCheck: v.doc, Proof: v.proof, Journal: v.entries, Register: v.register}, nil
+	return Verified{ProofCheck: v.doc, Proof: v.proof, Journal: v.entries, ConfigLog: v.configLog}, nil
 }
 
 // rejectedProof returns the result for a proof that fails. It has the reason, and nothing that the proof claims.
@@ -90,8 +91,8 @@ func checkFormat(file []byte) error {
 }
 
 // checkWitness checks that the proof's seal is among those that a witness has kept, and contradicts no earlier one.
-func (v *verifier) checkWitness(kept []seal.Kept) error {
-	i := slices.IndexFunc(kept, func(k seal.Kept) bool { return k.Checkpoint == v.seal.Checkpoint && k.Key == v.seal.Key })
+func (v *verifier) checkWitness(kept []checkpoint.Kept) error {
+	i := slices.IndexFunc(kept, func(k checkpoint.Kept) bool { return k.Body == v.checkpoint.Body && k.Key == v.checkpoint.Key })
 	if i < 0 {
 		return i18n.NewError("the witness does not have this seal")
 	}
@@ -103,20 +104,20 @@ func (v *verifier) checkWitness(kept []seal.Kept) error {
 	v.doc.Received = &kept[i].Received
 
 	// If a seal of another epoch had reached the case's first position, a restore may have replaced what it covered.
-	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(earlier seal.Kept) bool {
-		return earlier.Epoch != v.seal.Epoch && earlier.Log.N >= v.proof.Entries[0].Position
+	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(earlier checkpoint.Kept) bool {
+		return earlier.Epoch != v.checkpoint.Epoch && earlier.Log.N >= v.proof.Entries[0].Position
 	})
 	return nil
 }
 
 // verifier holds the state of checking one proof. Its methods return why the proof fails.
 type verifier struct {
-	file     []byte
-	proof    auditview.CaseProof
-	seal     seal.Seal
-	entries  []casefile.Entry
-	register *register.State
-	doc      auditview.ProofCheck
+	file       []byte
+	proof      auditview.CaseProof
+	checkpoint checkpoint.Signed
+	entries    []journal.Entry
+	configLog  *configlog.State
+	doc        auditview.ProofCheck
 }
 
 // parse accepts only a file that says exactly what was read from it, so that no other program can
@@ -137,16 +138,16 @@ func (v *verifier) parse() error {
 		return errMalformedProof
 	}
 
-	v.seal, err = seal.Parse(v.proof.Seal)
+	v.checkpoint, err = checkpoint.Parse(v.proof.Checkpoint)
 	if err != nil {
 		return i18n.NewError("the seal: %v", err)
 	}
 	v.doc = auditview.ProofCheck{
-		District: v.seal.District,
+		District: v.checkpoint.District,
 		Number:   v.proof.Number,
-		Size:     v.seal.Log.N,
-		Root:     v.seal.Log.Hash.String(),
-		Key:      v.seal.Key,
+		Size:     v.checkpoint.Log.N,
+		Root:     v.checkpoint.Log.Hash.String(),
+		Key:      v.checkpoint.Key,
 	}
 	return nil
 }
@@ -154,22 +155,22 @@ func (v *verifier) parse() error {
 // checkEntries checks that the entries are the beginning of one journal of the seal's district, that
 // the seal covers each, and that the definitions are those of the case.
 func (v *verifier) checkEntries() error {
-	chain := journal.Chain{Header: entryHeader}
+	chain := canonical.Chain{Header: entryHeader}
 	var folded casefile.Case
 	var migratedTo []string // rules hashes
 
 	for i, leaf := range v.proof.Entries {
 		seq := int64(i) + 1
-		hash := journal.Hash(leaf.Bytes)
-		if !seal.Hashes(leaf.Proof).Includes(v.seal.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number)) {
+		hash := canonical.Hash(leaf.Bytes)
+		if !checkpoint.Hashes(leaf.Proof).Includes(v.checkpoint.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number)) {
 			return entryFailure(seq, i18n.T("the seal does not cover it under this case number"))
 		}
-		err := chain.Add(journal.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})
-		if broken, ok := errors.AsType[*journal.ChainError](err); ok { // Add has no other error
+		err := chain.Add(canonical.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})
+		if broken, ok := errors.AsType[*canonical.ChainError](err); ok { // Add has no other error
 			return entryFailure(seq, broken.Reason)
 		}
 
-		_, entry, _ := casefile.DecodeEntry(leaf.Bytes) // the chain has read it
+		_, entry, _ := journal.DecodeEntry(leaf.Bytes) // the chain has read it
 		if seq == 1 {
 			if err := v.checkOpening(entry.Opening); err != nil {
 				return err
@@ -180,7 +181,7 @@ func (v *verifier) checkEntries() error {
 		}
 
 		if err := casefile.Apply(&folded, &entry); err != nil {
-			return entryFailure(seq, journal.Unreadable(err))
+			return entryFailure(seq, canonical.Unreadable(err))
 		}
 		if entry.Migration != nil {
 			migratedTo = append(migratedTo, folded.RulesHash)
@@ -202,8 +203,8 @@ func (v *verifier) checkEntries() error {
 
 // checkOpening checks that the first entry opens a case of the seal's district, under the proof's definition. It takes
 // the procedure and its version from there.
-func (v *verifier) checkOpening(opening *casefile.Opening) error {
-	if opening == nil || opening.District != v.seal.District {
+func (v *verifier) checkOpening(opening *journal.Opening) error {
+	if opening == nil || opening.District != v.checkpoint.District {
 		return entryFailure(1, i18n.T("it does not open a case of the seal's district"))
 	}
 	if opening.RulesHash != procedure.RulesHashOf([]byte(v.proof.Definition)) {
@@ -221,7 +222,7 @@ func entryFailure(seq int64, why i18n.Text) error {
 }
 
 // verifiedEntry describes an entry of a proof, and the case after it.
-func verifiedEntry(entry *casefile.Entry, after *casefile.Case) auditview.VerifiedEntry {
+func verifiedEntry(entry *journal.Entry, after *casefile.Case) auditview.VerifiedEntry {
 	shown := auditview.VerifiedEntry{
 		Seq:     entry.Seq,
 		At:      entry.At,
@@ -231,10 +232,10 @@ func verifiedEntry(entry *casefile.Entry, after *casefile.Case) auditview.Verifi
 		Channel: entry.Channel,
 		Service: entry.Service,
 		State:   after.State,
-		Unit:    after.Holder.Unit,
+		Unit:    after.Assignee.Unit,
 	}
-	if after.Visit.Active && !after.Visit.Due.IsZero() {
-		shown.Due = new(after.Visit.Due)
+	if after.StepTimer.Active && !after.StepTimer.Due.IsZero() {
+		shown.Due = new(after.StepTimer.Due)
 	}
 	return shown
 }
@@ -266,29 +267,29 @@ func (v *verifier) checkRecords() error {
 		return i18n.NewError("register, record %d: the seal does not cover this calendar or unit", position)
 	}
 
-	var records []register.Record
+	var records []configlog.Record
 	for i, leaf := range slices.Concat(v.proof.Calendars, v.proof.Units) {
-		wantKind := register.CalendarKind
+		wantKind := configlog.CalendarKind
 		if i >= len(v.proof.Calendars) {
 			wantKind = string(organisation.UnitFact)
 		}
 
 		// Bytes that cannot be decoded are no record of the register, and neither calendar nor unit. A record of
 		// another kind may well be sealed, but must not pass for one of these.
-		rec, err := register.Decode(leaf.Bytes)
+		rec, err := configlog.Decode(leaf.Bytes)
 		if err != nil {
 			return notCovered(leaf.Position)
 		}
-		isSealed := seal.Hashes(leaf.Proof).Includes(v.seal.Register, leaf.Position, merkle.RecordLeaf(rec.Hash))
-		if rec.Kind != wantKind || !isSealed {
+		isCheckpointed := checkpoint.Hashes(leaf.Proof).Includes(v.checkpoint.ConfigLog, leaf.Position, merkle.RecordLeaf(rec.Hash))
+		if rec.Kind != wantKind || !isCheckpointed {
 			return notCovered(leaf.Position)
 		}
 		records = append(records, rec)
 	}
 
-	excerpt, err := register.Excerpt(v.seal.District, records)
+	excerpt, err := configlog.Excerpt(v.checkpoint.District, records)
 	if err != nil {
-		return i18n.NewError("register: %v", journal.Unreadable(err))
+		return i18n.NewError("register: %v", canonical.Unreadable(err))
 	}
 	for i := range v.entries {
 		if entry := &v.entries[i]; excerpt.Calendar(entry.Calendar) == nil {
@@ -296,7 +297,7 @@ func (v *verifier) checkRecords() error {
 		}
 	}
 
-	v.register = excerpt
+	v.configLog = excerpt
 	v.doc.Zone = excerpt.Zone()
 	return nil
 }
@@ -328,6 +329,6 @@ func (v *verifier) isCommittedTo(seq int64, name string, salt, value []byte) boo
 
 // entryHeader returns the seq and the previous hash that an encoded entry contains.
 func entryHeader(b []byte) (int64, [32]byte, error) {
-	prev, e, err := casefile.DecodeEntry(b)
+	prev, e, err := journal.DecodeEntry(b)
 	return e.Seq, prev, err
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 	"github.com/motcua/motcua/engine/errs"
@@ -36,7 +36,7 @@ func proved(t testing.TB) (*ward, auditview.CaseProof) {
 	w := newWard(t, inMemory())
 	w.play(slices.Insert(week(), 7, load(monday.Add(4*time.Hour), "an", closedOn("2026-04-01")))...)
 	w.play(open(thursday.Add(time.Hour), "unsealed"))
-	options := audit.ProofOptions{Seals: w.seals, Values: []string{"name", engine.ActorApplicant}}
+	options := audit.ProofOptions{Checkpoints: w.checkpoints, Values: []string{"name", engine.ActorApplicant}}
 	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("late"), options)
 	must(t, err)
 	return w, doc
@@ -50,9 +50,11 @@ func marshal(t testing.TB, v any) []byte {
 
 // alterations are changes of a proof, none of which may pass.
 var alterations = map[string]func(p *auditview.CaseProof){
-	"number":            func(p *auditview.CaseProof) { p.Number = "ward-260302-0001" },
-	"size of the seal":  func(p *auditview.CaseProof) { p.Seal = strings.Replace(p.Seal, "\nregister", "0\nregister", 1) },
-	"epoch of the seal": func(p *auditview.CaseProof) { p.Seal = strings.Replace(p.Seal, " -\n", " 1\n", 1) },
+	"number": func(p *auditview.CaseProof) { p.Number = "ward-260302-0001" },
+	"size of the seal": func(p *auditview.CaseProof) {
+		p.Checkpoint = strings.Replace(p.Checkpoint, "\nregister", "0\nregister", 1)
+	},
+	"epoch of the seal": func(p *auditview.CaseProof) { p.Checkpoint = strings.Replace(p.Checkpoint, " -\n", " 1\n", 1) },
 	"bytes": func(p *auditview.CaseProof) {
 		p.Entries[1].Bytes = bytes.Replace(p.Entries[1].Bytes, []byte("binh"), []byte("bich"), 1)
 	},
@@ -96,7 +98,7 @@ func alteredFiles(t testing.TB, file []byte) map[string][]byte {
 func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	w, doc := proved(t)
 	file := marshal(t, doc)
-	v, err := audit.VerifyProof(file, w.seals)
+	v, err := audit.VerifyProof(file, w.checkpoints)
 	must(t, err)
 	for lang, texts := range map[i18n.Lang][]string{i18n.EN: {
 		"Proved: a seal of ward covers the following 6 entries of case ward-260302-0002.", "Permit, version 1",
@@ -115,8 +117,8 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 	}
 	shown, err := w.engine.Operator().Case(t.Context(), id("late"))
 	must(t, err)
-	for i, e := range v.Case[i18n.EN].Journal {
-		if want := strings.NewReplacer("Nguyễn An", "an", "Trần Bình", "binh").Replace(shown.Journal[i].Message); e.Message != want {
+	for i, e := range v.Case[i18n.EN].History {
+		if want := strings.NewReplacer("Nguyễn An", "an", "Trần Bình", "binh").Replace(shown.History[i].Message); e.Message != want {
 			t.Errorf("the proof says %q, and the case %q", e.Message, want)
 		}
 	}
@@ -127,7 +129,7 @@ func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
 			t.Errorf("%s: VerifyProof = %+v, %v; want a rejection with a message", name, v, err)
 		}
 	}
-	if v, err := audit.VerifyProof(file, archive{"ward": w.seals["ward"][:2]}); err != nil || v.OK {
+	if v, err := audit.VerifyProof(file, archive{"ward": w.checkpoints["ward"][:2]}); err != nil || v.OK {
 		t.Errorf("with a seal that the witness does not have: %+v, %v", v, err)
 	}
 	if _, err := audit.VerifyProof([]byte("{}"), nil); !errors.Is(err, errs.ErrInvalid) {
@@ -144,7 +146,7 @@ func inOlderFormat(t testing.TB, p auditview.CaseProof) []byte {
 
 func TestAnOlderProofIsNotCalledForged(t *testing.T) {
 	w, doc := proved(t)
-	v, err := audit.VerifyProof(inOlderFormat(t, doc), w.seals)
+	v, err := audit.VerifyProof(inOlderFormat(t, doc), w.checkpoints)
 	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "motcua "+store.LastIncompatibleRelease) {
 		t.Errorf("got %v, want ErrInvalid with the release to use", err)
 	}
@@ -158,11 +160,11 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	prove := func(name string, o audit.ProofOptions) (auditview.CaseProof, error) {
 		return audit.For(w.engine.Operator()).Prove(t.Context(), id(name), o)
 	}
-	doc, err := prove("good", audit.ProofOptions{Seals: w.seals})
-	if file := marshal(t, doc); err != nil || bytes.Contains(file, []byte("Thị")) || doc.Seal != w.seals["ward"][1].Text {
+	doc, err := prove("good", audit.ProofOptions{Checkpoints: w.checkpoints})
+	if file := marshal(t, doc); err != nil || bytes.Contains(file, []byte("Thị")) || doc.Checkpoint != w.checkpoints["ward"][1].Text {
 		t.Errorf("want no name, and the earliest seal that covers the case: %v\n%s", err, file)
 	}
-	if _, err := prove("unsealed", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, errs.ErrInvalid) {
+	if _, err := prove("unsealed", audit.ProofOptions{Checkpoints: w.checkpoints}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("a case that no seal covers: %v", err)
 	}
 	w.play(erase(thursday.Add(2*time.Hour), "idle", "an"))
@@ -172,8 +174,8 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 	if _, err := audit.For(w.as("an", auth.SignedIn)).Prove(t.Context(), id("good"), audit.ProofOptions{}); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("a head is no auditor: %v", err)
 	}
-	w.seals["ward"][1].Log.Hash[0]++
-	if _, err := prove("good", audit.ProofOptions{Seals: w.seals}); !errors.Is(err, errs.ErrConflict) {
+	w.checkpoints["ward"][1].Log.Hash[0]++
+	if _, err := prove("good", audit.ProofOptions{Checkpoints: w.checkpoints}); !errors.Is(err, errs.ErrConflict) {
 		t.Errorf("a seal that disagrees: %v", err)
 	}
 }
@@ -209,7 +211,7 @@ func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
 // Another implementation of RFC 6962 accepts the inclusion proofs, with leaves made as the guide says.
 func TestAProofAgreesWithAnotherLibrary(t *testing.T) {
 	_, doc := proved(t)
-	s, err := seal.Parse(doc.Seal)
+	s, err := checkpoint.Parse(doc.Checkpoint)
 	must(t, err)
 	for _, e := range doc.Entries {
 		var path [][]byte

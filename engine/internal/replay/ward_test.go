@@ -19,15 +19,15 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
 	"github.com/motcua/motcua/engine/audit/auditview"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -42,7 +42,7 @@ title: Giấy phép | Permit
 legal: {basis: [Luật]}
 roles: {desk: Một cửa | Desk, boss: Lãnh đạo | Boss}
 data: {name: {type: string, personal: true, title: Tên | Name}}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: 2 working days}
 open: {title: Nộp | Submit, by: [desk], needs: [name], to: check}
 states:
@@ -50,13 +50,13 @@ states:
     owner: desk
     duty: Kiểm tra | Check
     within: 1 working day
-    moves:
+    transitions:
       pass: {title: Trình | Pass, to: sign}
   sign:
     owner: boss
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}
 `
@@ -104,17 +104,17 @@ func must(t testing.TB, err error) {
 // ward is an engine on a real clock that shows whatever the test says, as an operator's would.
 type ward struct {
 	testing.TB
-	store  store.Store
-	engine *engine.Engine
-	now    time.Time
-	random *rand.ChaCha8
-	seals  archive // of its witness
+	store       store.Store
+	engine      *engine.Engine
+	now         time.Time
+	random      *rand.ChaCha8
+	checkpoints archive // of its witness
 	// configure, if set, changes the configuration of the engines that start from now on.
 	configure func(*engine.Config)
 }
 
 func newWard(t testing.TB, s store.Store) *ward {
-	w := &ward{TB: t, seals: archive{}, random: rand.NewChaCha8([32]byte{})}
+	w := &ward{TB: t, checkpoints: archive{}, random: rand.NewChaCha8([32]byte{})}
 	w.start(s)
 	return w
 }
@@ -125,7 +125,7 @@ func (w *ward) start(s store.Store) {
 		Store: s, SystemClock: func() time.Time { return w.now }, Skew: -1, Random: w.random, Language: i18n.EN,
 		Procedures: func(string) ([]byte, error) { return []byte(permit), nil },
 		Calendars:  func(string) (*calendar.Calendar, error) { return vietnam() },
-		Indicators: func() (*finding.Framework, error) { return nil, nil },
+		Indicators: func() (*finding.IndicatorSet, error) { return nil, nil },
 	}
 	if w.configure != nil {
 		w.configure(&config)
@@ -161,7 +161,7 @@ func (w *ward) play(steps ...step) {
 	}
 }
 
-func (w *ward) as(officer string, channel casefile.Channel) *engine.Client {
+func (w *ward) as(officer string, channel journal.Channel) *engine.Client {
 	return w.engine.As(view.Identity{District: "ward", Officer: officer, Channel: channel})
 }
 
@@ -191,14 +191,14 @@ func open(at time.Time, name string) step {
 	}}
 }
 
-func command(at time.Time, name, officer string, channel casefile.Channel, cmd engine.Command) step {
+func command(at time.Time, name, officer string, channel journal.Channel, cmd engine.Command) step {
 	return step{cmd.Event + " " + name, at, func(w *ward) error {
 		_, err := w.as(officer, channel).Do(w.Context(), id(name), cmd)
 		return err
 	}}
 }
 
-func move(at time.Time, name, event, officer string) step {
+func transition(at time.Time, name, event, officer string) step {
 	return command(at, name, officer, auth.SignedIn, engine.Command{Event: event})
 }
 
@@ -217,17 +217,17 @@ func fireTimers(at time.Time) step {
 // witness has the witness take the seal of every district.
 func witness(at time.Time) step {
 	return step{"witness", at, func(w *ward) error {
-		logs, err := audit.NewSealer(w.engine).Logs(w.Context())
+		logs, err := audit.NewCheckpointer(w.engine).Logs(w.Context())
 		for _, district := range logs.Districts {
-			doc, err := audit.NewSealer(w.engine).Seal(w.Context(), district, audit.SealSizes{})
+			doc, err := audit.NewCheckpointer(w.engine).Checkpoint(w.Context(), district, audit.CheckpointSizes{})
 			if err != nil {
 				return err
 			}
-			s, err := seal.Parse(doc.Signed)
+			s, err := checkpoint.Parse(doc.Signed)
 			if err != nil {
 				return err
 			}
-			w.seals[district] = append(w.seals[district], seal.Kept{Seal: s, Received: at})
+			w.checkpoints[district] = append(w.checkpoints[district], checkpoint.Kept{Signed: s, Received: at})
 		}
 		return err
 	}}
@@ -239,12 +239,12 @@ func recordRestore(at time.Time, by string) step { return recordRestoreTo(at, by
 // recordRestoreTo is recordRestore, but says that the log survived only up to a position.
 func recordRestoreTo(at time.Time, by string, position int64) step {
 	return step{"restore", at, func(w *ward) error {
-		districts := node.New(node.Config{Store: w.store}).Registers
+		districts := node.New(node.Config{Store: w.store}).ConfigLogs
 		state, err := districts.Refresh(w.Context(), "ward")
 		must(w, err)
 		found, err := w.store.Districts(w.Context(), "ward")
 		must(w, err)
-		epoch := register.Epoch{ID: strconv.FormatInt(at.Unix(), 16), Cause: register.Restored, Position: min(position, found[0].Log), Since: found[0].Last}
+		epoch := configlog.Epoch{ID: strconv.FormatInt(at.Unix(), 16), Cause: configlog.Restored, Position: min(position, found[0].Log), Since: found[0].Last}
 		records, err := state.RecordsForEpoch(epoch, by, at)
 		must(w, err)
 		_, err = districts.Append(w.Context(), state, records)
@@ -253,16 +253,16 @@ func recordRestoreTo(at time.Time, by string, position int64) step {
 }
 
 // archive keeps seals in memory, by district.
-type archive map[string][]seal.Kept
+type archive map[string][]checkpoint.Kept
 
 func (a archive) Districts() ([]string, error) { return slices.Sorted(maps.Keys(a)), nil }
 
-func (a archive) Seals(district string) ([]seal.Kept, error) { return a[district], nil }
+func (a archive) Checkpoints(district string) ([]checkpoint.Kept, error) { return a[district], nil }
 
 // auditOf audits a store against seals, which may be nil.
-func auditOf(t testing.TB, s store.Store, seals seal.Archive) auditview.Audit {
+func auditOf(t testing.TB, s store.Store, checkpoints checkpoint.Archive) auditview.Audit {
 	t.Helper()
-	v, err := audit.Replay(t.Context(), s, audit.Options{Seals: seals})
+	v, err := audit.Replay(t.Context(), s, audit.Options{Checkpoints: checkpoints})
 	must(t, err)
 	return v
 }
@@ -275,11 +275,11 @@ func week() []step {
 	return []step{
 		load(monday.Add(-time.Hour), "an", wardFile),
 		open(monday, "good"), open(monday.Add(time.Minute), "late"), open(monday.Add(2*time.Minute), "idle"),
-		move(monday.Add(time.Hour), "good", "pass", "binh"), move(monday.Add(2*time.Hour), "late", "pass", "binh"),
+		transition(monday.Add(time.Hour), "good", "pass", "binh"), transition(monday.Add(2*time.Hour), "late", "pass", "binh"),
 		witness(monday.Add(3 * time.Hour)),
-		move(monday.Add(day), "good", "sign", "chi"),
+		transition(monday.Add(day), "good", "sign", "chi"),
 		witness(monday.Add(day + time.Hour)),
-		move(monday.Add(3*day), "late", "sign", "chi"),
+		transition(monday.Add(3*day), "late", "sign", "chi"),
 		fireTimers(thursday), witness(thursday),
 	}
 }

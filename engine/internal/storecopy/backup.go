@@ -16,8 +16,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
@@ -25,7 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/logtree"
 	"github.com/motcua/motcua/engine/internal/node/subscription"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -55,9 +55,9 @@ func Backup(
 	}
 
 	// Districts that move out are closed first, so that nothing is written after the end of their copy.
-	cause := register.Restored
+	cause := configlog.Restored
 	if opts.Leave {
-		cause = register.Left
+		cause = configlog.Left
 		if err := leave(ctx, from, districts); err != nil {
 			return result, nil, err
 		}
@@ -71,7 +71,7 @@ func Backup(
 	// The restore item makes whoever first writes to the copy begin an epoch. With the cause Left, the districts stay
 	// closed instead, and a restore treats them as moving. An audit copy is only for reading, and gets no such item.
 	if !opts.ForAudit {
-		pending := register.Epoch{Cause: cause, Since: c.result.At}
+		pending := configlog.Epoch{Cause: cause, Since: c.result.At}
 		if err := epoch.WriteRestoreItem(ctx, to, pending); err != nil {
 			return c.result, nil, err
 		}
@@ -97,7 +97,7 @@ func newCopier(from *node.Node, to store.Store, districts []string, opts store.B
 		districts: districts,
 		options:   opts,
 		logs:      map[string]*copiedLog{},
-		missing:   map[casefile.Commitment]bool{},
+		missing:   map[journal.Commitment]bool{},
 	}
 }
 
@@ -141,7 +141,7 @@ type copier struct {
 	erased []erasure
 	// items are read before the logs, because readers write items before their cursors.
 	items   kv.Snapshot
-	missing map[casefile.Commitment]bool // attachments without a file
+	missing map[journal.Commitment]bool // attachments without a file
 	// isCalledOff is true if a district returns as it left, without what was done elsewhere.
 	isCalledOff bool
 }
@@ -149,7 +149,7 @@ type copier struct {
 // erasure is an Erased entry of a case.
 type erasure struct {
 	key   store.Key
-	entry casefile.Entry
+	entry journal.Entry
 }
 
 // copiedLog is how far the log of a district has been copied.
@@ -251,7 +251,7 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		copied := log.District
 		log.District = end
 
-		if err := c.copyRegister(ctx, log, copied.Register); err != nil {
+		if err := c.copyConfigLog(ctx, log, copied.ConfigLog); err != nil {
 			return false, err
 		}
 		if err := c.copyLog(ctx, log, copied.Log, totalEntries); err != nil {
@@ -274,7 +274,7 @@ func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bo
 			if err != nil {
 				continue // the damage is beyond the end of the copy
 			}
-			if entry.Kind == casefile.Erased {
+			if entry.Kind == journal.Erased {
 				return true, nil
 			}
 		}
@@ -282,19 +282,19 @@ func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bo
 	return false, nil
 }
 
-// copyRegister copies the records of a district's register after a position, up to log.Register. With the first ones it
+// copyConfigLog copies the records of a district's register after a position, up to log.Register. With the first ones it
 // copies the secret, except to an audit copy.
-func (c *copier) copyRegister(ctx context.Context, log *copiedLog, after int64) error {
-	var records []store.RegisterRecord
-	for rec, err := range c.from.Store.Register(ctx, log.Name, after) {
+func (c *copier) copyConfigLog(ctx context.Context, log *copiedLog, after int64) error {
+	var records []store.ConfigLogRecord
+	for rec, err := range c.from.Store.ConfigLog(ctx, log.Name, after) {
 		if err != nil {
 			return err
 		}
-		if rec.Position > log.Register {
+		if rec.Position > log.ConfigLog {
 			break
 		}
 
-		log.sum.register.Write(rec.Bytes)
+		log.sum.configLog.Write(rec.Bytes)
 		records = append(records, rec)
 		// prepareChange needs the time of the last epoch, because a store refuses a change that does not name it.
 		if rec.Kind == store.EpochKind {
@@ -361,7 +361,7 @@ func (c *copier) finish(ctx context.Context) error {
 func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 	// An audit copy can neither sign a seal nor check how the original is stored, so it is given both results.
 	if c.options.ForAudit {
-		if err := cmp.Or(c.sealCopy(ctx, log.District), c.copyDamage(ctx, log.Name)); err != nil {
+		if err := cmp.Or(c.checkpointCopy(ctx, log.District), c.copyDamage(ctx, log.Name)); err != nil {
 			return err
 		}
 	}
@@ -550,7 +550,7 @@ func (c *copier) summaryFits(
 func (c *copier) rebuildSummaries(
 	ctx context.Context, district string, cases map[uuid.UUID]bool,
 ) (isComplete bool, err error) {
-	state, err := c.to.Registers.Refresh(ctx, district)
+	state, err := c.to.ConfigLogs.Refresh(ctx, district)
 	if err != nil {
 		return false, err
 	}
@@ -569,25 +569,25 @@ func (c *copier) rebuildSummaries(
 	return failure == nil, nil
 }
 
-// sealCopy gives an audit copy the seal of a district as far as it was copied. The copy lacks the secret, so it could
+// checkpointCopy gives an audit copy the seal of a district as far as it was copied. The copy lacks the secret, so it could
 // not sign one itself.
-func (c *copier) sealCopy(ctx context.Context, district store.District) error {
+func (c *copier) checkpointCopy(ctx context.Context, district store.District) error {
 	// A copy of an audit copy keeps the seal that it has.
-	inherited, err := kv.Seal.Bytes(ctx, c.from.Store, district.Name, "")
+	inherited, err := kv.Checkpoint.Bytes(ctx, c.from.Store, district.Name, "")
 	if err != nil {
 		return err
 	}
 	if inherited != nil {
-		return kv.Seal.PutBytes(ctx, c.to.Store, district.Name, "", inherited)
+		return kv.Checkpoint.PutBytes(ctx, c.to.Store, district.Name, "", inherited)
 	}
 
 	trees, err := logtree.ReadTrees(ctx, c.from.Store, district)
 	if err != nil {
 		return err
 	}
-	signed, err := trees.Seal(ctx, false) // the original is no audit copy, so it signs with its secret
+	signed, err := trees.Checkpoint(ctx, false) // the original is no audit copy, so it signs with its secret
 	if err != nil {
 		return err
 	}
-	return kv.Seal.PutBytes(ctx, c.to.Store, district.Name, "", []byte(signed.Text))
+	return kv.Checkpoint.PutBytes(ctx, c.to.Store, district.Name, "", []byte(signed.Text))
 }

@@ -11,10 +11,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -77,8 +77,8 @@ func ignoreDamage(err error) error {
 
 // soundEntry decodes a record. It returns nil for a damaged one, even if it can be decoded, because a wrong time or a
 // false erasure would harm other cases.
-func soundEntry(rec store.Record) *casefile.Entry {
-	if rec.Hash != journal.Hash(rec.Bytes) {
+func soundEntry(rec store.Record) *journal.Entry {
+	if rec.Hash != canonical.Hash(rec.Bytes) {
 		return nil
 	}
 	entry, err := record.DecodeEntry(rec)
@@ -173,7 +173,7 @@ func (g *gapFiller) fill(ctx context.Context, position int64) (store.Record, err
 
 	i := slices.IndexFunc(g.lost, func(lost lostEntry) bool { return lost.after < position })
 	if i < 0 { // the case's row is gone too
-		return store.Record{}, &store.CorruptError{District: g.district, Why: journal.Missing}
+		return store.Record{}, &store.CorruptError{District: g.district, Why: canonical.Missing}
 	}
 	lost := g.lost[i]
 	g.lost = slices.Delete(g.lost, i, i+1)

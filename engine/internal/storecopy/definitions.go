@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -20,7 +20,7 @@ import (
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) ([]store.Definition, error) {
 	isNeeded := map[catalogue.Version]bool{}
 	for _, district := range c.districts {
-		records, err := c.from.Registers.Records(ctx, district, 0)
+		records, err := c.from.ConfigLogs.Records(ctx, district, 0)
 		if err != nil {
 			return nil, err
 		}
@@ -58,10 +58,10 @@ func (c *copier) copyDefinitions(ctx context.Context) error {
 }
 
 // addAdoptedVersions adds to a set the versions that the records of a register put in force, now or later.
-func addAdoptedVersions(records []register.Record, versions map[catalogue.Version]bool) {
+func addAdoptedVersions(records []configlog.Record, versions map[catalogue.Version]bool) {
 	for _, rec := range records {
-		if rec.Kind == register.AdoptionsKind {
-			var adoptions []register.Adoption
+		if rec.Kind == configlog.AdoptionsKind {
+			var adoptions []configlog.Adoption
 			_ = json.Unmarshal([]byte(rec.Body), &adoptions) // the audit of the copy reports a damaged record
 			for _, adoption := range adoptions {
 				versions[catalogue.Version{Name: rec.Key, Number: adoption.Version}] = true
@@ -80,7 +80,7 @@ func addAdoptedVersions(records []register.Record, versions map[catalogue.Versio
 }
 
 // admitsRequests reports whether a record may have let another district send this one a request.
-func admitsRequests(r register.Record) bool {
+func admitsRequests(r configlog.Record) bool {
 	switch organisation.Kind(r.Kind) {
 	case organisation.ProvinceFact, organisation.AnswersFact, organisation.ContinuesFact, organisation.ContinuedByFact:
 		return true

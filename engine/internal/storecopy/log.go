@@ -11,10 +11,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -37,7 +39,7 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 		}
 		if entry == nil {
 			log.caseOf(rec.Case).isDamaged = true
-		} else if entry.Kind == casefile.Erased {
+		} else if entry.Kind == journal.Erased {
 			c.erased = append(c.erased, erasure{key: store.Key{District: log.Name, Case: rec.Case}, entry: *entry})
 		}
 
@@ -61,12 +63,12 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 
 // copyAttachments copies the attachments that an entry hands in. An attachment without a file was erased,
 // or is stored elsewhere. entry is nil if rec is damaged.
-func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.Record, entry *casefile.Entry) error {
+func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.Record, entry *journal.Entry) error {
 	if c.from.Attachments == nil || c.options.Attachments == nil || c.options.ForAudit {
 		return nil
 	}
 
-	var files []casefile.Commitment
+	var files []journal.Commitment
 	switch {
 	case entry == nil: // the private values of its case list the files too
 		private, err := store.PrivateOf(ctx, c.from.Store, log.Name, rec.Case)
@@ -74,7 +76,7 @@ func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.
 			return err
 		}
 		files = record.FilesIn(private)
-	case entry.Kind != casefile.Erased: // the documents of an erasure name what was erased
+	case entry.Kind != journal.Erased: // the documents of an erasure name what was erased
 		files = record.FilesOf(entry.Documents)
 	}
 
@@ -88,7 +90,7 @@ func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.
 
 // copyAttachment copies an attachment unless the receiving side has all of it already, as from an earlier backup. One
 // that is in neither place is added to c.missing.
-func (c *copier) copyAttachment(ctx context.Context, commitment casefile.Commitment) error {
+func (c *copier) copyAttachment(ctx context.Context, commitment journal.Commitment) error {
 	name := txn.AttachmentName(commitment)
 	copiedSize, err := c.copiedSize(ctx, name)
 	if err != nil {
@@ -154,7 +156,7 @@ type copiedChange struct {
 
 // add appends the next entry of the log if it belongs to this change, and reports whether it did. entry is nil if rec
 // is damaged.
-func (s *copiedChange) add(rec store.Record, entry *casefile.Entry) bool {
+func (s *copiedChange) add(rec store.Record, entry *journal.Entry) bool {
 	// A store accepts at most one command in a change.
 	hasCommand := rec.Command != uuid.Nil
 	isSecondCommand := s.hasCommand && hasCommand
@@ -217,11 +219,11 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 		// case gets its number when it is opened, so that is compared only then.
 		switch {
 		case outcome.Kind != store.Won:
-			return errors.Join(corrupt(copied.seq(), journal.Differs("copy", outcome.Kind, store.Won)), outcome.Err)
+			return errors.Join(corrupt(copied.seq(), canonical.Differs("copy", outcome.Kind, store.Won)), outcome.Err)
 		case outcome.Position != copied.first:
-			return corrupt(copied.seq(), journal.Differs("position", copied.first, outcome.Position))
+			return corrupt(copied.seq(), canonical.Differs("position", copied.first, outcome.Position))
 		case isOpening && outcome.Count != rows[i].Number.Count:
-			return corrupt(1, journal.Differs("number", rows[i].Number.Count, outcome.Count))
+			return corrupt(1, canonical.Differs("number", rows[i].Number.Count, outcome.Count))
 		}
 
 		if isOpening && rows[i].Number.Count == 0 { // an earlier copy could not find the number of a lost row
@@ -257,12 +259,12 @@ func (c *copier) prepareChange(
 		row.At = calendar.Later(row.At, progress.at)
 	}
 	change := store.Change{
-		Expect:   progress.seq,
-		Since:    progress.at,
-		Register: log.Register,
-		Epoch:    log.epoch,
-		Row:      row,
-		Entries:  copied.entries,
+		Expect:    progress.seq,
+		Since:     progress.at,
+		ConfigLog: log.ConfigLog,
+		Epoch:     log.epoch,
+		Row:       row,
+		Entries:   copied.entries,
 	}
 	progress.seq = copied.seq()
 	progress.at = row.At
@@ -351,7 +353,7 @@ func (c *copier) rebuildRow(
 func (c *copier) rowAfter(ctx context.Context, district string, change *copiedChange) (store.Row, error) {
 	key := store.Key{District: district, Case: change.id}
 	folded := record.EmptyCase(key)
-	apply := func(entry *casefile.Entry) error { return casefile.Apply(folded, entry) }
+	apply := func(entry *journal.Entry) error { return casefile.Apply(folded, entry) }
 	if _, err := txn.WalkJournal(ctx, c.from.Store, key, change.seq(), apply); err != nil {
 		return store.Row{}, err
 	}
@@ -359,15 +361,15 @@ func (c *copier) rowAfter(ctx context.Context, district string, change *copiedCh
 	if err != nil {
 		return store.Row{}, err
 	}
-	state, err := c.from.Registers.Refresh(ctx, district)
+	state, err := c.from.ConfigLogs.Refresh(ctx, district)
 	if err != nil {
 		return store.Row{}, err
 	}
 
 	// Deciding without a command, at the time of the last entry, gives the time of the next timer.
-	var next casefile.Decision
+	var next decider.Decision
 	cal := state.Calendar(folded.Calendar)
-	if err := casefile.Decide(machine, cal, state.Timeline, folded, nil, folded.At, &next); err != nil {
+	if err := decider.Decide(machine, cal, state.Timeline, folded, nil, folded.At, &next); err != nil {
 		return store.Row{}, err
 	}
 

@@ -6,20 +6,20 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // expectedValue is a private value to which an entry commits.
 type expectedValue struct {
-	commitment casefile.Commitment
+	commitment journal.Commitment
 	actor      string // who brought it into the case
 	at         time.Time
 }
 
 // expectedValues returns the private values that an entry requires its case to store, unless they are erased.
-func expectedValues(entry *casefile.Entry) (values []expectedValue) {
+func expectedValues(entry *journal.Entry) (values []expectedValue) {
 	commitments := record.Commitments(entry)
 	if opensChild := entry.Opening != nil && entry.Opening.Parent.Case != ""; opensChild {
 		delete(commitments, record.ApplicantName) // it is stored with the parent
@@ -27,7 +27,7 @@ func expectedValues(entry *casefile.Entry) (values []expectedValue) {
 
 	actor := entry.Actor
 	if entry.OpensSuccessor() { // a transfer sends no erased value, so its input counts as the applicant's own
-		actor = casefile.Applicant
+		actor = journal.Applicant
 	}
 	for _, commitment := range commitments {
 		values = append(values, expectedValue{commitment: commitment, actor: actor, at: entry.At})
@@ -41,9 +41,9 @@ func (v expectedValue) matches(stored store.PrivateValue) bool {
 }
 
 // isErasedBy reports whether an entry of any case records the erasure of the value.
-func (v expectedValue) isErasedBy(entry *casefile.Entry) bool {
-	namesValue := func(erased casefile.Document) bool { return erased.Commitment == v.commitment }
-	return entry.Kind == casefile.Erased && slices.ContainsFunc(entry.Documents, namesValue)
+func (v expectedValue) isErasedBy(entry *journal.Entry) bool {
+	namesValue := func(erased journal.Document) bool { return erased.Commitment == v.commitment }
+	return entry.Kind == journal.Erased && slices.ContainsFunc(entry.Documents, namesValue)
 }
 
 // noteAbsent notes the expected values that the case does not store with any entry. Several entries may commit to the
@@ -61,7 +61,7 @@ func (c *copiedCase) noteAbsent(expected []expectedValue, stored []store.Private
 }
 
 // noteErasure forgets the absent values that an entry of the case has erased.
-func (c *copiedCase) noteErasure(entry *casefile.Entry) {
+func (c *copiedCase) noteErasure(entry *journal.Entry) {
 	c.absent = slices.DeleteFunc(c.absent, func(value expectedValue) bool { return value.isErasedBy(entry) })
 }
 
@@ -94,9 +94,9 @@ func (c *copier) findLostValues(ctx context.Context) error {
 // does not record. It reads the original, because the relative's district may not be part of the copy.
 func (c *copier) wasSentErased(ctx context.Context, key store.Key, value expectedValue) (bool, error) {
 	switch value.actor {
-	case casefile.Parent: // if the parent lacks it without an erasure, the parent is the damaged case
+	case journal.Parent: // if the parent lacks it without an erasure, the parent is the damaged case
 		return c.isAbsentFromParent(ctx, key, value)
-	case casefile.Engine: // it came with a child's answer
+	case journal.Engine: // it came with a child's answer
 		return c.wasErasedInDescendant(ctx, key, value)
 	}
 	return false, nil
@@ -124,7 +124,7 @@ func (c *copier) wasErasedInDescendant(ctx context.Context, key store.Key, value
 		return false, err
 	}
 
-	erasedEarlier := func(entry casefile.Entry) bool { return value.isErasedBy(&entry) && !entry.At.After(value.at) }
+	erasedEarlier := func(entry journal.Entry) bool { return value.isErasedBy(&entry) && !entry.At.After(value.at) }
 	for _, ref := range loaded.Case.Children {
 		child := record.CaseKey(ref.District, ref.ID)
 		journal, err := c.from.Cases.ReadJournal(ctx, child)

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -51,7 +51,7 @@ func (c *copier) checkSeparable(ctx context.Context, owner *node.Node) error {
 // those districts. others has the districts that they are to join or, if it is own, to leave.
 func checkUntied(ctx context.Context, districts []string, own, others *node.Node) error {
 	// Districts that have left were checked then, and have taken no request since.
-	isOpen := func(district string) bool { return !own.Registers.HasLeft(ctx, district) }
+	isOpen := func(district string) bool { return !own.ConfigLogs.HasLeft(ctx, district) }
 	if !slices.ContainsFunc(districts, isOpen) {
 		return nil
 	}
@@ -64,7 +64,7 @@ func checkUntied(ctx context.Context, districts []string, own, others *node.Node
 			return err
 		}
 		for _, district := range all {
-			if n.Registers.HasLeft(ctx, district.Name) {
+			if n.ConfigLogs.HasLeft(ctx, district.Name) {
 				continue
 			}
 			err := errors.Join(
@@ -138,7 +138,7 @@ func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district
 		return err
 	}
 
-	return eachEntry(ctx, n.Store, district, delivered, func(key store.Key, _ int64, entry *casefile.Entry) error {
+	return eachEntry(ctx, n.Store, district, delivered, func(key store.Key, _ int64, entry *journal.Entry) error {
 		if entry.Outcome == "" {
 			return nil
 		}
@@ -206,7 +206,7 @@ func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) err
 	if err != nil {
 		return err
 	}
-	if len(found) == 0 || asking.Registers.HasLeft(ctx, ref.District) { // it works in another database
+	if len(found) == 0 || asking.ConfigLogs.HasLeft(ctx, ref.District) { // it works in another database
 		return nil
 	}
 
@@ -279,12 +279,12 @@ func (t *ties) addIfOpenTwice(ctx context.Context, open *txn.LoadedCase) error {
 
 // rowIn returns the row of a case, which is zero if it is missing. It returns nil if the case's district works in
 // another database.
-func rowIn(ctx context.Context, n *node.Node, ref casefile.CaseRef) (*store.Row, error) {
+func rowIn(ctx context.Context, n *node.Node, ref journal.CaseRef) (*store.Row, error) {
 	found, err := n.Store.Districts(ctx, ref.District)
 	if err != nil {
 		return nil, err
 	}
-	if len(found) == 0 || n.Registers.HasLeft(ctx, ref.District) {
+	if len(found) == 0 || n.ConfigLogs.HasLeft(ctx, ref.District) {
 		return nil, nil
 	}
 

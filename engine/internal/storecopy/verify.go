@@ -27,14 +27,14 @@ func CheckDistrict(ctx context.Context, s store.Store, district string) error {
 }
 
 // logSum is a digest of a district's register and log.
-type logSum struct{ register, log hash.Hash }
+type logSum struct{ configLog, log hash.Hash }
 
 func newLogSum() logSum { return logSum{sha256.New(), sha256.New()} }
 
 // chain combines this sum with the sum of the preceding districts.
 func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]byte {
 	data := append(before[:], district...)
-	data = s.register.Sum(data)
+	data = s.configLog.Sum(data)
 	data = s.log.Sum(data)
 	return sha256.Sum256(data)
 }
@@ -42,14 +42,14 @@ func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]by
 // read adds the register and the log of a district, up to the given ends. The store may hold more than that, as when a
 // restore sums only the part of a backup that the target has already.
 func (s logSum) read(ctx context.Context, from store.Store, end store.District) error {
-	for rec, err := range from.Register(ctx, end.Name, 0) {
+	for rec, err := range from.ConfigLog(ctx, end.Name, 0) {
 		if err != nil {
 			return err
 		}
-		if rec.Position > end.Register {
+		if rec.Position > end.ConfigLog {
 			break
 		}
-		s.register.Write(rec.Bytes)
+		s.configLog.Write(rec.Bytes)
 	}
 
 	for rec, err := range from.Log(ctx, end.Name, 0) {

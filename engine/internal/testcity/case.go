@@ -7,6 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/report"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
@@ -70,7 +71,7 @@ func (c *City) Rows(district string) (all []*casefile.Case) {
 }
 
 // Entries returns the stored journal of a case.
-func (c *City) Entries(district, id string) (all []casefile.Entry) {
+func (c *City) Entries(district, id string) (all []journal.Entry) {
 	c.T.Helper()
 	for rec, err := range c.Store.Journal(c.T.Context(), district, uuid.MustParse(id), 0) {
 		Must(c.T, err)
@@ -94,7 +95,7 @@ func (c *City) DistrictLog(district string) (all []store.Record) {
 }
 
 // EntryKinds returns the kinds of a journal's entries, such as "opened warned moved".
-func EntryKinds(journal []casefile.Entry) string {
+func EntryKinds(journal []journal.Entry) string {
 	s := ""
 	for i := range journal {
 		if i > 0 {

@@ -147,7 +147,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 	at, err := c.Now(ctx)
 	Must(c.T, err)
 
-	moves := []engine.Command{
+	transitions := []engine.Command{
 		{Event: "pass", Actor: "an"},
 		{Event: "pass", Actor: "an"}, // twice as likely as the others
 		{Event: "consult", Actor: "an"},
@@ -174,7 +174,7 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 			ids = append(ids, opened.Case)
 		}
 
-		cmd := moves[random.IntN(len(moves))]
+		cmd := transitions[random.IntN(len(transitions))]
 		if cmd.Event == "more" || cmd.Event == "back" { // these need a reason
 			cmd.Input = map[string]any{engine.KeyReason: "so"}
 		}
@@ -209,10 +209,10 @@ func Together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []
 	return results, errs
 }
 
-// BaseAt returns the base of a case of the ward as it was after an entry.
-func (c *City) BaseAt(id string, seq int64) string {
+// ETagAt returns the base of a case of the ward as it was after an entry.
+func (c *City) ETagAt(id string, seq int64) string {
 	c.T.Helper()
 	then, err := c.InDistrict("ward").AtEntry(id, seq).Case(c.T.Context(), id)
 	Must(c.T, err)
-	return then.Base
+	return then.ETag
 }

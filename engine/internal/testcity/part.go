@@ -25,14 +25,14 @@ func PartTexts() map[string]string {
     duty: Chờ bổ sung | Await the papers
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, expert], needs: ["plan?"], issues: receipt, to: asked}
   collect:
     owner: expert
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 5 days
-    moves:
+    transitions:
       give: {title: Trả | Give, to: agreed}
   agreed:`,
 	).Replace(ProcedureTexts["opinion"])
@@ -45,15 +45,15 @@ func PartTexts() map[string]string {
     within: 20 days
     opens:
       study: {procedure: study, at: expert, with: {question: question, about: about}}
-    moves:
+    transitions:
       studied: {title: Đã có kết quả | Studied, after: all children, to: asked}
   agreed:`,
 	).Replace(study)
 	// The permit's timer is not paused while the opinions are awaited. The applicant then keeps the promised date, and
 	// tests can check that a child's request for documents does not move it.
 	permit := strings.NewReplacer(
-		"    moves:\n      answered:", `      second: {procedure: opinion, at: police, with: {question: form, about: name}}
-    moves:
+		"    transitions:\n      answered:", `      second: {procedure: opinion, at: police, with: {question: form, about: name}}
+    transitions:
       again: {title: Làm lại | Start again, to: check}
       answered:`,
 		"paused_in: [ask, lacking]", "paused_in: [lacking]",

@@ -21,7 +21,7 @@ documents: {form: Đơn | Form}
 data:
   name: {type: string, personal: true, title: Tên | Name}
   size: {type: integer, title: Cỡ | Size}
-clocks:
+timers:
   legal: {title: Thời hạn | Limit, basis: [Luật], within: 5 working days, stops: [collect], paused_in: [ask], warn_at: [1 working day after]}
 open: {title: Nộp | Submit, by: [desk, applicant], needs: [form, name, size], issues: receipt, to: check}
 everywhere:
@@ -31,7 +31,7 @@ states:
     owner: desk
     duty: Kiểm tra | Check
     within: 1 working day
-    moves:
+    transitions:
       pass: {title: Trình | Pass, to: sign}
       consult: {title: Hỏi | Consult, to: ask}
       more: {title: Gia hạn | More time, needs: [reason], at_most: 1, extends: {legal: 3 working days}}
@@ -42,13 +42,13 @@ states:
     within: 3 working days
     opens:
       opinion: {procedure: opinion, at: police, with: {question: form, about: name}}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
   sign:
     owner: boss
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [pass], to: collect}
       back: {title: Trả lại | Send back, needs: [reason], sends_back: true, at_most: 2, to: check}
   collect:
@@ -56,7 +56,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 5 days
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
       never: {title: Không nhận | Never collected, after: expiry, to: lapsed}
   done: {title: Xong | Done, outcome: done}
@@ -78,7 +78,7 @@ states:
     owner: expert
     duty: Trả lời | Answer
     within: 2 working days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, to: agreed}
       object: {title: Không | Object, needs: [reason], issues: refusal, to: objected}
       silence: {title: Im lặng | Silence, after: expiry, to: silent}
@@ -115,7 +115,7 @@ var WithSupplement = strings.NewReplacer(
     duty: Chờ bổ sung | Await the papers
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: ["form?", "plan?"], to: check}
   collect:
 `)

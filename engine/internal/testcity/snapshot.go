@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Standing is the state of a case without the sequence number and time of its last entry, which depend on
+// ComparableState is the state of a case without the sequence number and time of its last entry, which depend on
 // when the sweeps ran.
-type Standing struct {
+type ComparableState struct {
 	Case     view.Case
 	Values   map[string]string
 	Timers   []view.Timer
@@ -21,21 +21,21 @@ type Standing struct {
 
 // Snapshot returns every case of the city by id, as of the time of the city's client.
 // It also checks that the list, the proofs and the account agree with each case.
-func (c *City) Snapshot() map[string]Standing {
+func (c *City) Snapshot() map[string]ComparableState {
 	c.T.Helper()
-	all := map[string]Standing{}
+	all := map[string]ComparableState{}
 	for _, listed := range c.FindCases("", view.Query{}) {
 		shown := c.CaseOf(listed.District, listed.ID)
 		if !reflect.DeepEqual(listed.Case, shown.Case) {
 			c.T.Errorf("case %s is listed otherwise than shown: %s", shown.ID, cmp.Diff(listed.Case, shown.Case))
 		}
 		c.CheckProofs(&shown)
-		c.CheckAccount(&shown)
+		c.CheckBreakdown(&shown)
 
 		shown.Seq = 0
-		shown.Base = ""
+		shown.ETag = ""
 		shown.At = time.Time{}
-		all[shown.ID] = Standing{shown.Case, shown.Values, shown.Timers, shown.Children, OptionEvents(shown.Next)}
+		all[shown.ID] = ComparableState{shown.Case, shown.Values, shown.Timers, shown.Children, OptionEvents(shown.Next)}
 	}
 	return all
 }
@@ -53,22 +53,22 @@ func (c *City) CheckProofs(v *view.CaseDetail) {
 	}
 }
 
-// CheckAccount checks that the spans of a case have no gap or overlap, and that the rows add up to the time of those
+// CheckBreakdown checks that the spans of a case have no gap or overlap, and that the rows add up to the time of those
 // that are not waiting.
-func (c *City) CheckAccount(v *view.CaseDetail) {
+func (c *City) CheckBreakdown(v *view.CaseDetail) {
 	c.T.Helper()
 
 	var inNoRow int64
-	for i, span := range v.Account.Spans {
-		if i > 0 && !span.From.Equal(v.Account.Spans[i-1].To) {
-			c.T.Errorf("case %s: span %d does not begin where the one before it ends: %+v", v.ID, i, v.Account.Spans)
+	for i, span := range v.Breakdown.Spans {
+		if i > 0 && !span.From.Equal(v.Breakdown.Spans[i-1].To) {
+			c.T.Errorf("case %s: span %d does not begin where the one before it ends: %+v", v.ID, i, v.Breakdown.Spans)
 		}
 		if span.Reason != "waiting" {
 			inNoRow += span.Seconds
 		}
 	}
 
-	for _, row := range v.Account.Steps {
+	for _, row := range v.Breakdown.Steps {
 		inNoRow -= row.UsedSeconds
 	}
 	if inNoRow != 0 {

@@ -32,7 +32,7 @@ func (g generator) saveCopies() {
 	g.saveBackup(backupName, backup.Options{Attachments: folder.NewAttachments(filepath.Join(g.dir, backupAttachments))})
 	g.saveBackup(auditCopyName, backup.Options{ForAudit: true})
 
-	options := audit.ProofOptions{Seals: g.seals, Values: []string{engine.ActorApplicant}}
+	options := audit.ProofOptions{Checkpoints: g.checkpoints, Values: []string{engine.ActorApplicant}}
 	proof := get(audit.For(g.eng.Operator().InDistrict("town")).Prove(g.ctx, g.want.Cases[provedCase], options))
 	check(os.WriteFile(filepath.Join(g.dir, proofName), get(json.Marshal(proof)), 0o644))
 }
@@ -89,7 +89,7 @@ func (f fixture) checkProof(t *testing.T) {
 	path := filepath.Join(f.dir, proofName)
 	file, err := os.ReadFile(path)
 	must(t, err)
-	verdict, err := audit.VerifyProof(file, f.seals)
+	verdict, err := audit.VerifyProof(file, f.checkpoints)
 	must(t, err)
 	if !verdict.OK || verdict.Number != f.want.Cases[provedCase] {
 		t.Errorf("got %+v, want a proof of %s", verdict, f.want.Cases[provedCase])

@@ -34,7 +34,7 @@ func (f fixture) districtsWithCases() []string {
 
 // stateAfter returns the state that a move must lead to. That is the release's own, except where 0.4.0 gave a step that
 // was entered again its whole limit.
-func (in *installation) stateAfter(m move) string {
+func (in *installation) stateAfter(m transition) string {
 	if in.isOf040() && m.Case == "objection" {
 		// The step has an hour, and 9 November was closed. Its two visits took 12 minutes and 1 minute of the next day,
 		// so 47 minutes are left at 08:47.
@@ -55,7 +55,7 @@ func (in *installation) endOpenCases(t *testing.T) {
 			for _, c := range all.Cases {
 				if c.Outcome == nil {
 					open = append(open, c.Procedure+" in "+c.State)
-					hasMoved = in.moveOnward(t, district, c.Number, c.Holder.Unit) || hasMoved
+					hasMoved = in.moveOnward(t, district, c.Number, c.Assignee.Unit) || hasMoved
 				}
 			}
 		}
@@ -74,9 +74,9 @@ func (in *installation) endOpenCases(t *testing.T) {
 // moveOnward lets an officer of a unit make a move towards the result of a case, and reports whether one could.
 func (in *installation) moveOnward(t *testing.T, district, number, unit string) bool {
 	units := get(in.eng.Operator().InDistrict(district).District(t.Context())).Units
-	holder := units[slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })]
+	assignee := units[slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })]
 
-	for _, officer := range slices.Sorted(maps.Keys(holder.Officers)) {
+	for _, officer := range slices.Sorted(maps.Keys(assignee.Officers)) {
 		client := in.eng.As(view.Identity{District: district, Officer: officer})
 		offered, err := client.Options(t.Context(), number, engine.Command{})
 		if errors.Is(err, errs.ErrNotFound) { // the case is confidential

@@ -116,11 +116,11 @@ type expected struct {
 	Delivered deliveries
 	// Cases has the number of each case, and States its state in the form of [installation.state].
 	Cases, States map[string]string
-	// Moves are the commands that the release ran after the fixture was saved, each with the resulting state.
-	Moves []move
+	// Transitions are the commands that the release ran after the fixture was saved, each with the resulting state.
+	Transitions []transition `json:"Moves"`
 }
 
-type move struct {
+type transition struct {
 	Case, Officer, Event string
 	Values               values `json:",omitempty"`
 	State                string
@@ -130,7 +130,7 @@ type move struct {
 type fixture struct {
 	backend
 	dir, address, attachments string
-	seals                     folder.Seals
+	checkpoints               folder.Checkpoints
 	want                      expected
 }
 
@@ -184,7 +184,7 @@ func forEachFixture(t *testing.T, test func(*testing.T, fixture)) {
 func loadFixture(t *testing.T, dir string, b backend) fixture {
 	address := b.load(t, gunzip(t, filepath.Join(dir, b.dumpName)))
 	f := fixture{backend: b, dir: dir, address: address, attachments: t.TempDir()}
-	f.seals = folder.Seals(filepath.Join(dir, "seals"))
+	f.checkpoints = folder.Checkpoints(filepath.Join(dir, "seals"))
 	must(t, os.CopyFS(f.attachments, os.DirFS(filepath.Join(dir, "attachments"))))
 	text, err := os.ReadFile(filepath.Join(dir, "expected.json"))
 	must(t, err)

@@ -19,13 +19,13 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/auth/signin"
 	"github.com/motcua/motcua/engine/backup"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -175,7 +175,7 @@ func generate(t *testing.T, b backend) string {
 	dir := t.TempDir()
 	address, dump := b.source(t)
 	f := fixture{backend: b, dir: dir, attachments: filepath.Join(dir, "attachments")}
-	f.seals = folder.Seals(filepath.Join(dir, "seals"))
+	f.checkpoints = folder.Checkpoints(filepath.Join(dir, "seals"))
 	f.want = expected{Cases: map[string]string{}, States: map[string]string{}}
 	g := generator{installation: &installation{fixture: f, receiver: &receiver{}}, t: t, ctx: t.Context()}
 
@@ -289,7 +289,7 @@ func (g generator) fill() {
 	g.do("flagged", "binh", engine.Claim, nil)
 	g.foundTown()
 	g.foundProvince()
-	g.seal()
+	g.checkpoint()
 
 	g.wait(22 * time.Hour)
 	g.do("flagged", "binh", "stamp", nil)
@@ -326,7 +326,7 @@ func (g generator) fill() {
 	g.do("bundle-accepted", "an", "accept", nil)
 	get(surveyAudit.Request(g.ctx))
 	get(access.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
-	g.seal()
+	g.checkpoint()
 }
 
 // askTwice leaves a case in its second round of opinions, with a standing objection.
@@ -359,9 +359,9 @@ func (g generator) closeYesterday() {
 // confirmClock writes what [admin.Client.ConfirmClock] does. That call would refuse, since a virtual clock never jumps.
 func (g generator) confirmClock() {
 	now := get(g.eng.Now(g.ctx))
-	gap := register.Gap{From: now.Add(-time.Minute), To: now}
-	records := func(s *register.State, at time.Time) ([]register.Record, error) {
-		return s.RecordsForGap(gap, register.CommandLine, at)
+	gap := configlog.Gap{From: now.Add(-time.Minute), To: now}
+	records := func(s *configlog.State, at time.Time) ([]configlog.Record, error) {
+		return s.RecordsForGap(gap, configlog.CommandLine, at)
 	}
 
 	ctx, call, err := core.Begin(g.ctx, core.Unwrap(g.eng.Operator()), core.Change)
@@ -374,7 +374,7 @@ func (g generator) confirmClock() {
 func (g generator) moveOn() {
 	g.receiver.refused = ""
 	check(g.eng.RunOnce(g.ctx))
-	wardMoves := []move{
+	wardTransitions := []transition{
 		{Case: "imported", Officer: "an", Event: "tiep_nhan"},
 		{Case: "withdrawn-version", Officer: "an", Event: "tiep_nhan"},
 		{Case: "migrated", Officer: "chi", Event: "tham_dinh"},
@@ -392,11 +392,11 @@ func (g generator) moveOn() {
 		{Case: "objection", Officer: "an", Event: "give_up"},
 		{Case: "objection.2", Officer: "oanh", Event: "agree"},
 	}
-	for _, m := range slices.Concat(wardMoves, townMoves) {
+	for _, m := range slices.Concat(wardTransitions, townTransitions) {
 		g.do(m.Case, m.Officer, m.Event, m.Values)
 		check(g.eng.RunOnce(g.ctx))
 		m.State = g.state(g.t, m.Case)
-		g.want.Moves = append(g.want.Moves, m)
+		g.want.Transitions = append(g.want.Transitions, m)
 	}
 }
 
@@ -426,15 +426,15 @@ func (g generator) do(name, officer, event string, v values) {
 	}
 }
 
-// seal keeps the seal of each district, as a witness would.
-func (g generator) seal() {
-	check(os.MkdirAll(string(g.seals), 0o755))
-	sealer := audit.NewSealer(g.eng)
-	for _, district := range get(sealer.Logs(g.ctx)).Districts {
-		last := get(g.seals.Last(district))
-		sent := get(sealer.Seal(g.ctx, district, audit.SealSizes{Entries: last.Log.N, Records: last.Register.N}))
-		kept := seal.Kept{Seal: get(seal.Parse(sent.Signed)), Received: get(g.eng.Now(g.ctx))}
-		get(g.seals.Keep(kept, &seal.Consistency{Log: sent.Proof, Register: sent.RegisterProof}))
+// checkpoint keeps the seal of each district, as a witness would.
+func (g generator) checkpoint() {
+	check(os.MkdirAll(string(g.checkpoints), 0o755))
+	checkpointer := audit.NewCheckpointer(g.eng)
+	for _, district := range get(checkpointer.Logs(g.ctx)).Districts {
+		last := get(g.checkpoints.Last(district))
+		sent := get(checkpointer.Checkpoint(g.ctx, district, audit.CheckpointSizes{Entries: last.Log.N, Records: last.ConfigLog.N}))
+		kept := checkpoint.Kept{Signed: get(checkpoint.Parse(sent.Signed)), Received: get(g.eng.Now(g.ctx))}
+		get(g.checkpoints.Keep(kept, &checkpoint.Consistency{Log: sent.Proof, ConfigLog: sent.ConfigLogProof}))
 	}
 }
 

@@ -413,7 +413,7 @@ func (g generator) applyAndPay() {
 	g.do("town/paid", "my", "charge", values{"fee_due": 15000, "reason": "Pay to account 12345678"})
 	g.wait(time.Minute)
 	bank := &view.Service{Name: "bank", Procedures: []string{"archive-search"}, Tasks: []string{"payment"}}
-	payment := engine.Command{Event: "paid", Base: g.read(g.t, "town/paid").Base, Input: values{"fee_paid": 15000}}
+	payment := engine.Command{Event: "paid", IfMatch: g.read(g.t, "town/paid").ETag, Input: values{"fee_paid": 15000}}
 	get(g.eng.As(view.Identity{District: "town", Service: bank}).Do(g.ctx, g.want.Cases["town/paid"], payment))
 	g.want.ReceiptCode = get(g.in("town/paid", "my").ReceiptCode(g.ctx, g.want.Cases["town/paid"])).Code
 
@@ -497,8 +497,8 @@ func (g generator) nameLastChild(parent, name string) string {
 	return last.Name
 }
 
-// townMoves move every open case of the province north.
-var townMoves = []move{
+// townTransitions move every open case of the province north.
+var townTransitions = []transition{
 	{Case: "town/late", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},
 	{Case: "town/lifted", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},
 	{Case: "town/successor", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},

@@ -90,8 +90,8 @@ func (in *installation) state(t *testing.T, name string) string {
 	t.Helper()
 	c := in.read(t, name)
 	s := fmt.Sprintf("%s@%d in %s after %d entries", c.Procedure, c.Version, c.State, c.Seq)
-	if c.Holder != nil {
-		s += ", held by " + c.Holder.Unit
+	if c.Assignee != nil {
+		s += ", held by " + c.Assignee.Unit
 	}
 	if c.EarliestDue != nil {
 		s += ", due " + c.EarliestDue.UTC().Format(time.RFC3339)

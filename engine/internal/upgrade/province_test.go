@@ -111,15 +111,15 @@ func (in *installation) checkRefiling(t *testing.T) {
 	must(t, err)
 	in.want.Cases["westbank/third"] = opened.Number
 	if in.hasInferredLinks() {
-		in.checkTrail(t, "westbank/third", "westfield/sent-away", "westbank/refiled")
+		in.checkChain(t, "westbank/third", "westfield/sent-away", "westbank/refiled")
 	} else {
-		in.checkTrail(t, "westbank/third", "westbank/refiled")
+		in.checkChain(t, "westbank/third", "westbank/refiled")
 	}
 
 	opened, err = in.eng.As(view.Identity{District: "westfield", Officer: "kim"}).OpenCase(t.Context(), refiling)
 	must(t, err)
 	in.want.Cases["westfield/unlinked"] = opened.Number
-	in.checkTrail(t, "westfield/unlinked")
+	in.checkChain(t, "westfield/unlinked")
 	equal(t, "the version", in.read(t, "westfield/unlinked").Version, 3)
 }
 
@@ -134,7 +134,7 @@ func (in *installation) checkInferredLinks(t *testing.T) {
 	equal(t, "the replacement was recognised", replacement.Recognised, true)
 	equal(t, "its first receipt", replacement.Received, in.read(t, "voided").Received)
 	if !in.isOf040() {
-		in.checkTrail(t, "westbank/refiled", "westfield/sent-away")
+		in.checkChain(t, "westbank/refiled", "westfield/sent-away")
 	}
 
 	for _, kind := range []string{"voided", "pointer", "pointer-key"} {
@@ -160,7 +160,7 @@ func (in *installation) ownReceipt(t *testing.T, name string) view.ReceiptCode {
 }
 
 func (in *installation) checkTransfers(t *testing.T) {
-	in.checkTrail(t, "town/successor", "town/transferred", "hamlet/successor")
+	in.checkChain(t, "town/successor", "town/transferred", "hamlet/successor")
 	equal(t, "the successor", in.read(t, "town/transferred").TransferredTo.Number, in.want.Cases["hamlet/successor"])
 
 	// The successors that 0.5.0 has opened record no origin.
@@ -184,10 +184,10 @@ func (in *installation) checkTransfers(t *testing.T) {
 	}
 }
 
-// checkTrail checks the earlier cases of a case. All are given by their names in expected.json.
-func (in *installation) checkTrail(t *testing.T, name string, earlierNames ...string) {
+// checkChain checks the earlier cases of a case. All are given by their names in expected.json.
+func (in *installation) checkChain(t *testing.T, name string, earlierNames ...string) {
 	var got, want []string
-	for _, earlier := range in.read(t, name).Trail {
+	for _, earlier := range in.read(t, name).EarlierCases {
 		got = append(got, earlier.Number)
 	}
 	for _, earlier := range earlierNames {

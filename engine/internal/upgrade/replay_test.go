@@ -22,7 +22,7 @@ import (
 func (f fixture) replay(t *testing.T, s store.Store) (auditview.Audit, error) {
 	audit, err := audit.Replay(t.Context(), s, audit.Options{
 		Attachments: f.files(),
-		Seals:       f.seals,
+		Checkpoints: f.checkpoints,
 		Calendars:   procedures.Calendar,
 	})
 	switch {
@@ -30,8 +30,8 @@ func (f fixture) replay(t *testing.T, s store.Store) (auditview.Audit, error) {
 		return audit, err
 	case audit.FirstDiscrepancy != nil:
 		return audit, errors.New(audit.FirstDiscrepancy.Message.In(i18n.EN))
-	case audit.Seals == nil || audit.Seals.Count == 0 || audit.Seals.Unchecked > 0 || len(audit.Seals.Unsealed) > 0:
-		return audit, fmt.Errorf("the seals do not cover every district: %+v", audit.Seals)
+	case audit.Checkpoints == nil || audit.Checkpoints.Count == 0 || audit.Checkpoints.Unchecked > 0 || len(audit.Checkpoints.Uncheckpointed) > 0:
+		return audit, fmt.Errorf("the seals do not cover every district: %+v", audit.Checkpoints)
 	case audit.MissingAttachments > 0:
 		return audit, fmt.Errorf("%d attachments are missing", audit.MissingAttachments)
 	}
@@ -69,9 +69,9 @@ func TestReplayFailsOnAChangedFixture(t *testing.T) {
 		"a lost entry":   execute(`delete from journal where position = (select max(position) from journal)`),
 		"another value":  execute(`update private set value = cast('Lê Văn Chín' as blob) where name = 'requester'`),
 		"no attachments": func(t *testing.T, f *fixture) { must(t, os.RemoveAll(f.attachments)) },
-		"no seals":       func(t *testing.T, f *fixture) { f.seals = folder.Seals(t.TempDir()) },
+		"no seals":       func(t *testing.T, f *fixture) { f.checkpoints = folder.Checkpoints(t.TempDir()) },
 		"the seals of another history": func(t *testing.T, f *fixture) {
-			f.seals = folder.Seals(filepath.Join(generate(t, sqliteBackend), "seals"))
+			f.checkpoints = folder.Checkpoints(filepath.Join(generate(t, sqliteBackend), "seals"))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

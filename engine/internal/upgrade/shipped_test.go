@@ -51,9 +51,9 @@ func shippedProcedures(t *testing.T) map[string]*procedure.Machine {
 
 	shipped := map[string]*procedure.Machine{}
 	for _, name := range names {
-		machine, _, faults := source.Procedure(name, get(procedures.Load(name)), procedures.Load)
+		machine, _, diags := source.Procedure(name, get(procedures.Load(name)), procedures.Load)
 		if machine == nil {
-			t.Fatalf("%s does not compile: %v", name, faults)
+			t.Fatalf("%s does not compile: %v", name, diags)
 		}
 		shipped[name] = machine
 	}

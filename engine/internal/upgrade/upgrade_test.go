@@ -18,9 +18,9 @@ import (
 	"github.com/motcua/motcua/engine/admin/adminview"
 	"github.com/motcua/motcua/engine/applicant"
 	"github.com/motcua/motcua/engine/auth/signin"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/notification"
 	"github.com/motcua/motcua/engine/notification/webhook"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -159,8 +159,8 @@ func (in *installation) checkTotals(t *testing.T) {
 }
 
 func (in *installation) checkCorrections(t *testing.T) {
-	for name, kind := range map[string]casefile.Kind{"corrected": casefile.Corrected, "reopened": casefile.Reopened, "ended": casefile.Erased} {
-		if !slices.ContainsFunc(in.read(t, name).Journal, func(e view.Entry) bool { return e.Kind == kind }) {
+	for name, kind := range map[string]journal.Kind{"corrected": journal.Corrected, "reopened": journal.Reopened, "ended": journal.Erased} {
+		if !slices.ContainsFunc(in.read(t, name).History, func(e view.Entry) bool { return e.Kind == kind }) {
 			t.Errorf("case %s has no entry of kind %s", name, kind)
 		}
 	}
@@ -289,7 +289,7 @@ func (in *installation) moveOpenCases(t *testing.T) {
 		}
 	}
 	must(t, in.eng.RunOnce(t.Context()))
-	for _, m := range in.want.Moves {
+	for _, m := range in.want.Transitions {
 		_, err := in.in(m.Case, m.Officer).Do(t.Context(), in.want.Cases[m.Case], engine.Command{Event: m.Event, Input: m.Values})
 		must(t, err)
 		must(t, in.eng.RunOnce(t.Context()))
@@ -324,7 +324,7 @@ func (in *installation) checkScheduledFile(t *testing.T) {
 	}
 	history, err := admin.For(in.operator()).DistrictHistory(t.Context())
 	must(t, err)
-	first := slices.IndexFunc(history.Changes, func(ch adminview.RegisterChange) bool { return !ch.At.Before(scheduledDay) })
+	first := slices.IndexFunc(history.Changes, func(ch adminview.ConfigLogChange) bool { return !ch.At.Before(scheduledDay) })
 	equal(t, "the author of the scheduled file", history.Changes[first].By, "yen")
 }
 

@@ -18,10 +18,10 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/attachment"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -146,7 +146,7 @@ func DownloadExtension(a Attachment) string {
 
 // Open opens the file with a commitment and a name. It returns nil if the file is not here.
 func Open(
-	ctx context.Context, attachments store.Attachments, commitment casefile.Commitment, name string,
+	ctx context.Context, attachments store.Attachments, commitment journal.Commitment, name string,
 ) (*AttachmentFile, error) {
 	if attachments == nil { // this engine keeps only the commitments to files
 		return nil, nil

@@ -41,9 +41,9 @@ func (l *uploadLedger) of(sender string, now time.Time) *uploads {
 
 	if now.Sub(l.swept) >= sweepInterval {
 		l.swept = now
-		// An upload expires after AttachmentLife, so a sender who has begun none for that long can be forgotten.
+		// An upload expires after AttachmentLifetime, so a sender who has begun none for that long can be forgotten.
 		maps.DeleteFunc(l.bySender, func(_ string, own *uploads) bool {
-			return now.Sub(own.lastBegan) >= txn.AttachmentLife
+			return now.Sub(own.lastBegan) >= txn.AttachmentLifetime
 		})
 	}
 
@@ -125,7 +125,7 @@ func (r *Receiver) releaseUploads(ctx context.Context, own *uploads, quota int64
 		if !from.isApplicant && own.used > quota/4 {
 			toCheck = append(toCheck, u.name)
 		}
-		return now.Sub(u.began) >= txn.AttachmentLife
+		return now.Sub(u.began) >= txn.AttachmentLifetime
 	})
 
 	// An upload no longer counts once it has been handed in or removed.

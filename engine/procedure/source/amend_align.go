@@ -17,17 +17,17 @@ func nameAsPublished(base, draft, file *node) {
 	published := file.get("steps").entries()
 	rows := draft.get("steps").pairs
 	if base == nil { // there are no former rows, so the new ones are compared with the file's own steps
-		renameSteps(rows, published, alignRows(published, rows, rowLikeness))
+		renameSteps(rows, published, alignRows(published, rows, rowSimilarity))
 		barByEvent(rows, file)
 		return
 	}
 
 	former := base.get("steps").pairs
-	renameSteps(former, published, alignRows(published, former, editLikeness))
+	renameSteps(former, published, alignRows(published, former, editSimilarity))
 
 	// A new row may be a step that somebody has already added by hand.
 	known := slices.Clone(former)
-	continued := alignRows(former, rows, rowLikeness)
+	continued := alignRows(former, rows, rowSimilarity)
 	for _, step := range published {
 		if base.get("steps").hasKey(step.key.text) { // it comes from a row of the former annex, and is known already
 			continue
@@ -37,7 +37,7 @@ func nameAsPublished(base, draft, file *node) {
 		// that they are the same step.
 		known = append(known, step)
 		for i, row := range rows {
-			if continued[i] < 0 && rowLikeness(step, row) >= likeInDuty {
+			if continued[i] < 0 && rowSimilarity(step, row) >= likeInDuty {
 				continued[i] = len(known) - 1
 				break
 			}
@@ -93,12 +93,12 @@ func renameSteps(rows, old []pair, continued []int) {
 
 // alignRows returns, for each new row, the index of the old row that it continues, or -1. likeness scores a pair, and
 // gives 0 if the row cannot continue the old one.
-func alignRows(old, rows []pair, likeness func(old, row pair) int) []int {
+func alignRows(old, rows []pair, similarity func(old, row pair) int) []int {
 	scores := make([][]int, len(old))
 	for j := range old {
 		scores[j] = make([]int, len(rows))
 		for i := range rows {
-			scores[j][i] = likeness(old[j], rows[i])
+			scores[j][i] = similarity(old[j], rows[i])
 		}
 	}
 
@@ -177,8 +177,8 @@ const (
 	likeInDutyAndRole = 10000
 )
 
-// rowLikeness scores how well a row of the new annex continues an old step. It is 0 if it cannot.
-func rowLikeness(old, row pair) int {
+// rowSimilarity scores how well a row of the new annex continues an old step. It is 0 if it cannot.
+func rowSimilarity(old, row pair) int {
 	isHandOver := old.key.text == collectState
 	if isHandOver != (row.key.text == collectState) { // only the hand-over continues the hand-over
 		return 0
@@ -204,21 +204,21 @@ func rowLikeness(old, row pair) int {
 	return 0
 }
 
-// editLikeness scores how well a published step is what edits by hand have made of a row of the base. It is 0 if it
+// editSimilarity scores how well a published step is what edits by hand have made of a row of the base. It is 0 if it
 // cannot be.
-func editLikeness(step, row pair) int {
-	likeness := rowLikeness(step, row)
+func editSimilarity(step, row pair) int {
+	similarity := rowSimilarity(step, row)
 	if step.key.text == row.key.text {
-		return likeness + likeInName
+		return similarity + likeInName
 	}
 
 	// The editor never removes the key written. So a step without it was added by hand, even if it has the role of a
 	// row that was removed.
 	isAddedByHand := row.value.hasKey("written") && !step.value.hasKey("written")
-	if isAddedByHand && likeness < likeInDuty {
+	if isAddedByHand && similarity < likeInDuty {
 		return 0
 	}
-	return likeness
+	return similarity
 }
 
 // isSameText compares a key of two rows, ignoring case, accents and punctuation.

@@ -163,8 +163,8 @@ func TestAmendMergesThreeWays(t *testing.T) {
 			if !isSameValue(merged, want) || !slices.Equal(keysOf(merged.get("steps")), keysOf(want.get("steps"))) {
 				t.Errorf("got\n%s\nwant %s", got.File, want)
 			}
-			if machine, _, faults := Procedure("", got.File, nil); machine == nil {
-				t.Errorf("the merged file does not compile: %v", faults)
+			if machine, _, diags := Procedure("", got.File, nil); machine == nil {
+				t.Errorf("the merged file does not compile: %v", diags)
 			}
 
 			isReworded := slices.Contains(c.annex, "kiem:")
@@ -224,10 +224,10 @@ func TestADroppedStepWithAReservedNameReportsItsBar(t *testing.T) {
 
 func TestTheKeyAnnexIsInNoHash(t *testing.T) {
 	bare, _, _ := strings.Cut(imported, "annex:")
-	with, definition, faults := Procedure("", []byte(imported), nil)
+	with, definition, diags := Procedure("", []byte(imported), nil)
 	without, _, _ := Procedure("", []byte(bare), nil)
 	if with == nil {
-		t.Fatalf("Procedure gave no machine: %v", faults)
+		t.Fatalf("Procedure gave no machine: %v", diags)
 	}
 
 	if with.RulesHash != without.RulesHash || with.TextsHash != without.TextsHash {

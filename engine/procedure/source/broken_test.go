@@ -34,10 +34,10 @@ func brokenFiles(t testing.TB) ([]string, func(string) ([]byte, error)) {
 	}
 }
 
-// formatFaults writes faults as a .want file has them.
-func formatFaults(faults Faults) string {
+// formatDiagnostics writes faults as a .want file has them.
+func formatDiagnostics(diags Diagnostics) string {
 	var b strings.Builder
-	for _, f := range faults {
+	for _, f := range diags {
 		fmt.Fprintf(&b, "en %s\nvi %s\n", f.In(i18n.EN), f.In(i18n.VI))
 	}
 	return b.String()
@@ -69,14 +69,14 @@ func TestBrokenDefinitionsSayWhatIsWrong(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			m, d, faults := Procedure(filepath.Base(path), b, lookup)
-			golden(t, strings.TrimSuffix(path, ".yaml")+".want", formatFaults(faults))
-			if d == nil || (m == nil) != (faults.ErrorCount() > 0) {
-				t.Errorf("machine %v, definition %v with %d errors", m != nil, d != nil, faults.ErrorCount())
+			m, d, diags := Procedure(filepath.Base(path), b, lookup)
+			golden(t, strings.TrimSuffix(path, ".yaml")+".want", formatDiagnostics(diags))
+			if d == nil || (m == nil) != (diags.ErrorCount() > 0) {
+				t.Errorf("machine %v, definition %v with %d errors", m != nil, d != nil, diags.ErrorCount())
 			}
 			own := strings.ToUpper(name[:3])
 			has := false
-			for _, f := range faults {
+			for _, f := range diags {
 				codes[f.Code] = true
 				has = has || f.Code == own
 			}
@@ -102,7 +102,7 @@ func TestWhatTheBrokenFilesWereMadeFromLintsClean(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, faults := Procedure("base.yaml", b, nil); len(faults) > 0 {
-		t.Errorf("faults of base.yaml:\n%s\nwant none", formatFaults(faults))
+	if _, _, diags := Procedure("base.yaml", b, nil); len(diags) > 0 {
+		t.Errorf("faults of base.yaml:\n%s\nwant none", formatDiagnostics(diags))
 	}
 }

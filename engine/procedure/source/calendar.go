@@ -38,31 +38,31 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	stated := calendarFile{Data: calendar.Data{Offset: noOffset}}
 	r, _ := decodeFile(file, b, calendarKeys(&stated))
 	// setLocalTime would take a zone or an offset that could not be read for a missing one.
-	if len(r.faults) == 0 {
+	if len(r.diagnostics) == 0 {
 		stated.setLocalTime(r)
 	}
-	if err := r.faults.sorted().Err(); err != nil {
+	if err := r.diagnostics.sorted().Err(); err != nil {
 		return nil, err
 	}
 
 	cal, err := calendar.New(stated.Data)
 	if err != nil {
 		// An InputError explains itself in the reader's language. Any other error keeps the general message of C04.
-		fault := r.fault("C04", "calendar")
+		diag := r.addError("C04", "calendar")
 		if refused, ok := errors.AsType[*calendar.InputError](err); ok {
-			fault.Message = refused.Text()
+			diag.Message = refused.Text()
 		}
-		return nil, r.faults.Err()
+		return nil, r.diagnostics.Err()
 	}
 	return cal, nil
 }
 
 // CalendarWarnings returns the warnings about a calendar file. It returns none for a file of any other kind.
-func CalendarWarnings(file string, b []byte) Faults {
+func CalendarWarnings(file string, b []byte) Diagnostics {
 	const unstated = calendar.YearFirst + 1 // no valid order of dates
 	stated := calendarFile{Data: calendar.Data{Dates: unstated}}
 	r, _ := decodeFile(file, b, calendarKeys(&stated))
-	if len(r.faults) > 0 || stated.zone.Location == nil || stated.Dates != unstated {
+	if len(r.diagnostics) > 0 || stated.zone.Location == nil || stated.Dates != unstated {
 		return nil
 	}
 
@@ -72,10 +72,10 @@ func CalendarWarnings(file string, b []byte) Faults {
 		return nil
 	}
 
-	fault := r.fault("C04", "zone")
-	fault.Warning = true
-	fault.Message = i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
-	return r.faults
+	diag := r.addError("C04", "zone")
+	diag.Warning = true
+	diag.Message = i18n.T("the calendar does not say how dates are written, so 7 April is 07/04; add «dates: dmy», «dates: mdy» or «dates: ymd»")
+	return r.diagnostics
 }
 
 // calendarFile is a calendar as its file states it.
@@ -93,7 +93,7 @@ func (d *calendarFile) setLocalTime(r *reader) {
 	hasZone := d.zone.Location != nil
 	hasOffset := d.Offset != noOffset
 	if hasZone == hasOffset {
-		r.fault("C04", "zone").Message = i18n.T("give either a time zone, such as zone: Europe/London, or a fixed offset, such as offset: \"+01:00\"")
+		r.addError("C04", "zone").Message = i18n.T("give either a time zone, such as zone: Europe/London, or a fixed offset, such as offset: \"+01:00\"")
 		return
 	}
 
@@ -101,7 +101,7 @@ func (d *calendarFile) setLocalTime(r *reader) {
 		// A calendar counts offsets in minutes, but some zones had offsets with seconds before 1972.
 		inWholeMinutes := d.zone.copyTo(&d.Data)
 		if !inWholeMinutes {
-			r.fault("C04", "from").Message = i18n.T("the zone's offset was not in whole minutes then; let the calendar begin later")
+			r.addError("C04", "from").Message = i18n.T("the zone's offset was not in whole minutes then; let the calendar begin later")
 			return
 		}
 	}

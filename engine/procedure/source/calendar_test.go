@@ -130,7 +130,7 @@ func TestCalendarFaults(t *testing.T) {
 	}
 	two := strings.Replace(strings.Replace(goodCalendar, "\"+01:00\"", "\"1\"", 1), "[2026]", "[next]", 1)
 	var e *source.Error
-	if _, err := source.Calendar("office.yaml", []byte(two)); !errors.As(err, &e) || len(e.Faults) != 2 {
+	if _, err := source.Calendar("office.yaml", []byte(two)); !errors.As(err, &e) || len(e.Diagnostics) != 2 {
 		t.Errorf("two faults: %v", err)
 	}
 }

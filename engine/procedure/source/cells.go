@@ -23,7 +23,7 @@ type Cells struct {
 
 // Cell is one value of a procedure file.
 type Cell struct {
-	// Path identifies the value in the way that a [Fault] does, for example "fee" or "clocks.legal.within.2".
+	// Path identifies the value in the way that a [Fault] does, for example "fee" or "timers.legal.within.2".
 	Path string
 	// Value is the text to show, or "" if the file lacks the key.
 	Value string
@@ -46,7 +46,7 @@ type LimitCell struct {
 
 // CellExtension is the most that one move can add to the time limit of a [LimitCell].
 type CellExtension struct {
-	// Path locates the extension, for example "states.check.moves.verify.extends.legal".
+	// Path locates the extension, for example "states.check.transitions.verify.extends.legal".
 	Path string
 	// Amount is the time that is added.
 	Amount calendar.Limit
@@ -56,7 +56,7 @@ type CellExtension struct {
 // for a file in the short form, which [ReadTable] reads, and for a file whose YAML has a fault.
 func ReadCells(text []byte, lang i18n.Lang) *Cells {
 	r, root := parseYAML("", text)
-	if root == nil || len(r.faults) > 0 || !fitsCells(root) {
+	if root == nil || len(r.diagnostics) > 0 || !fitsCells(root) {
 		return nil
 	}
 
@@ -68,7 +68,7 @@ func ReadCells(text []byte, lang i18n.Lang) *Cells {
 		Fee:      cell("fee", root.get("fee")),
 		Decision: cell("legal.decision", root.get("legal").get("decision")),
 		From:     cell("legal.from", root.get("legal").get("from")),
-		Timers:   limitCells(root, "clocks", lang),
+		Timers:   limitCells(root, "timers", lang),
 		States:   limitCells(root, "states", lang),
 	}
 }
@@ -81,7 +81,7 @@ func ReadCells(text []byte, lang i18n.Lang) *Cells {
 // returns nil for text.
 func WriteCells(text []byte, values map[string]string) []byte {
 	r, root := parseYAML("", text)
-	if root == nil || len(r.faults) > 0 || !fitsCells(root) {
+	if root == nil || len(r.diagnostics) > 0 || !fitsCells(root) {
 		return text
 	}
 	notes := commentsOf(root, r.lines)
@@ -101,7 +101,7 @@ func WriteCells(text []byte, values map[string]string) []byte {
 	}
 	root.putMap("legal", legal)
 
-	for _, limit := range slices.Concat(limitCells(root, "clocks", i18n.EN), limitCells(root, "states", i18n.EN)) {
+	for _, limit := range slices.Concat(limitCells(root, "timers", i18n.EN), limitCells(root, "states", i18n.EN)) {
 		if value, ok := values[limit.Path]; ok {
 			putLimit(limit.node, value)
 		}
@@ -121,14 +121,14 @@ func fitsCells(root *node) bool {
 	return isLongForm && canEditLegal && !root.hasEmptyValue()
 }
 
-// limitCells returns the time limits in a section of the file, which is "clocks" or "states".
+// limitCells returns the time limits in a section of the file, which is "timers" or "states".
 func limitCells(root *node, section string, lang i18n.Lang) (cells []LimitCell) {
 	for _, entry := range root.get(section).entries() {
 		name := entry.key.text
 		title := bothLanguages(cmp.Or(entry.value.get("title"), entry.value.get("duty"), entry.key)).In(lang)
 		extensions := timerExtensions(root, name)
 		if section == "states" {
-			extensions = extensionsIn(entry.value.get("moves"), "states."+name+".moves", sla.Step)
+			extensions = extensionsIn(entry.value.get("transitions"), "states."+name+".transitions", sla.StepTimer)
 		}
 
 		limits := entry.value.get("within").members()
@@ -160,16 +160,16 @@ func limitCells(root *node, section string, lang i18n.Lang) (cells []LimitCell) 
 func timerExtensions(root *node, timer string) []CellExtension {
 	found := extensionsIn(root.get("everywhere"), "everywhere", timer)
 	for _, state := range root.get("states").entries() {
-		found = append(found, extensionsIn(state.value.get("moves"), "states."+state.key.text+".moves", timer)...)
+		found = append(found, extensionsIn(state.value.get("transitions"), "states."+state.key.text+".transitions", timer)...)
 	}
 	return found
 }
 
 // extensionsIn returns the extensions of a timer by the moves in one map, which is at path in the file.
-func extensionsIn(moves *node, path, timer string) (found []CellExtension) {
-	for _, move := range moves.entries() {
-		if amount, ok := parseLimit(move.value.get("extends").get(timer).String()); ok {
-			found = append(found, CellExtension{Path: path + "." + move.key.text + ".extends." + timer, Amount: amount})
+func extensionsIn(transitions *node, path, timer string) (found []CellExtension) {
+	for _, transition := range transitions.entries() {
+		if amount, ok := parseLimit(transition.value.get("extends").get(timer).String()); ok {
+			found = append(found, CellExtension{Path: path + "." + transition.key.text + ".extends." + timer, Amount: amount})
 		}
 	}
 	return found

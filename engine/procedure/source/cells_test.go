@@ -55,7 +55,7 @@ func TestUneditedCellsLeaveEveryShippedFileAsItIs(t *testing.T) {
 func TestWriteCellsChangesOnlyTheGivenValues(t *testing.T) {
 	text := loadShipped(t, "first-complaint")
 	want := cellValues(text, i18n.VI)
-	if got := want["clocks.resolution.within.1"]; got != "45 ngày" {
+	if got := want["timers.resolution.within.1"]; got != "45 ngày" {
 		t.Errorf("the limit for remote areas is %q, want it in Vietnamese", got)
 	}
 
@@ -63,9 +63,9 @@ func TestWriteCellsChangesOnlyTheGivenValues(t *testing.T) {
 		"fee":                        "",
 		"legal.decision":             "5/QĐ-UBND: #2",
 		"legal.from":                 "2027-07-01",
-		"clocks.acceptance.within":   "", // a mistake, which must stay in its cell
-		"clocks.resolution.within.1": "40 ngày",
-		"clocks.resolution.within.2": "25",
+		"timers.acceptance.within":   "", // a mistake, which must stay in its cell
+		"timers.resolution.within.1": "40 ngày",
+		"timers.resolution.within.2": "25",
 	}
 	written := source.WriteCells(text, changes)
 	for path, value := range changes {

@@ -28,11 +28,11 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 //
 // inForce may be nil if no district is in force. The roles of the other machines are accepted
 // too: open cases may still need them, or a version that is yet to be adopted.
-func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine) Faults {
+func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine) Diagnostics {
 	// The checks look the district up by its name, so they end if not even that could be read, as after a syntax
 	// error. An empty name without an error does not end them, or the file would pass unchecked.
-	if d.reader.faults.ErrorCount() > 0 && d.District == "" {
-		return d.Faults()
+	if d.reader.diagnostics.ErrorCount() > 0 && d.District == "" {
+		return d.Diagnostics()
 	}
 	if inForce == nil {
 		inForce = func(string) (*organisation.View, map[string]organisation.Person) { return nil, nil }
@@ -56,7 +56,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	if successor := check.current.ContinuedBy(); successor != "" {
 		check.report("district", "«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»",
 			d.District, successor)
-		return check.faults.sorted()
+		return check.diagnostics.sorted()
 	}
 
 	check.checkSuccessors(d.District, check.current)
@@ -67,8 +67,8 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 
 	// Any error skips the remaining checks, because they could report its consequences: a misspelt role would also
 	// show as a vacancy. The errors about unbound roles are exempt: those have no units for these checks to examine.
-	if check.faults.ErrorCount() != len(check.unbound) {
-		return check.faults.sorted()
+	if check.diagnostics.ErrorCount() != len(check.unbound) {
+		return check.diagnostics.sorted()
 	}
 
 	for i := range d.Procedures {
@@ -83,13 +83,13 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	for _, entry := range d.Procedures {
 		check.checkForeignUnits(pathOf(&entry)+".roles", entry.Roles, inForce)
 	}
-	return check.faults.sorted()
+	return check.diagnostics.sorted()
 }
 
 // newCheck returns the state in which Check begins. It has a copy of the file's faults, so that d stays as it is.
 func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machine) *districtCheck {
 	r := *d.reader
-	r.faults = slices.Clone(r.faults)
+	r.diagnostics = slices.Clone(r.diagnostics)
 
 	current, _ := inForce(d.District)
 	// A new district has nothing in force. An empty view spares the checks their tests for nil.
@@ -125,7 +125,7 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 
 // CheckValidOn warns about procedures of the file whose rules do not apply to cases opened on a
 // date. It returns nothing else. The warnings quote the versions in d, so set those that the file leaves out first.
-func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date) Faults {
+func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date) Diagnostics {
 	check := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
 		_, def := procedures(p.Name, p.Version)
@@ -137,16 +137,16 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		legal := def.Legal
 		switch {
 		case on < legal.From:
-			fault := check.report(pathOf(&p), "version %d of «%s» takes effect on %s, and no case opens under it before",
+			diag := check.report(pathOf(&p), "version %d of «%s» takes effect on %s, and no case opens under it before",
 				p.Version, p.Name, legal.From)
-			fault.Warning = true
+			diag.Warning = true
 		case legal.To != 0 && on > legal.To: // rules without an end have no To
-			fault := check.report(pathOf(&p), "version %d of «%s» was valid only until %s; use a later version",
+			diag := check.report(pathOf(&p), "version %d of «%s» was valid only until %s; use a later version",
 				p.Version, p.Name, legal.To)
-			fault.Warning = true
+			diag.Warning = true
 		}
 	}
-	return check.faults.sorted()
+	return check.diagnostics.sorted()
 }
 
 // districtCheck holds the state of [DistrictFile.Check].
@@ -164,19 +164,19 @@ type districtCheck struct {
 // reportUnknown reports a procedure that was not found, as an undeclared name.
 func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	path := pathOf(p)
-	if c.hasFault(path, path) {
+	if c.hasDiagnostic(path, path) {
 		return
 	}
 
-	var fault *Fault
+	var diag *Diagnostic
 	if p.Version == 0 {
-		fault = c.report(path, "there is no procedure «%s»; correct the name, or put the procedure's file in the same folder",
+		diag = c.report(path, "there is no procedure «%s»; correct the name, or put the procedure's file in the same folder",
 			excerpt(p.Name))
 	} else {
-		fault = c.report(path, "there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder",
+		diag = c.report(path, "there is no version %d of procedure «%s»; correct the name, correct or remove the version, or put the procedure's file in the same folder",
 			p.Version, excerpt(p.Name))
 	}
-	fault.Code = "C03"
+	diag.Code = "C03"
 }
 
 // checkBindings checks that the procedure's entry binds only roles and bodies that the procedure has in this or another
@@ -188,19 +188,19 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 	for _, binding := range entry.Roles {
 		// A role of another version may stay bound, because open cases or a coming adoption may need it.
 		if !slices.Contains(names, binding.Role) && !c.isRoleOfOtherVersion(machine.Name, binding.Role) {
-			c.fault("C03", path+".roles."+binding.Role, excerpt(binding.Role)).Hint = didYouMean(binding.Role, names)
+			c.addError("C03", path+".roles."+binding.Role, excerpt(binding.Role)).Hint = didYouMean(binding.Role, names)
 		}
 	}
 
 	// Ask before the loop, because reportUnbound adds faults at this path, and the first would hide the others.
-	entryHasFault := c.hasFault(path, path)
+	entryHasDiagnostic := c.hasDiagnostic(path, path)
 	for _, role := range machine.Roles {
 		at, units := c.boundUnits(entry, role.Name)
 		if units == nil && !machine.MayBeUnbound(role.Name) {
 			// An earlier fault in the entry or in the binding may be why the role has no units. If there is no binding,
 			// at is the entry's own path, where the faults of this loop must not count.
-			bindingHasFault := at != path && c.hasFault(at, at)
-			if !entryHasFault && !bindingHasFault {
+			bindingHasDiagnostic := at != path && c.hasDiagnostic(at, at)
+			if !entryHasDiagnostic && !bindingHasDiagnostic {
 				c.reportUnbound(path, role.Name)
 			}
 		}
@@ -266,7 +266,7 @@ func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string,
 }
 
 // MissingDistrict returns the district that f warns is not loaded, or "" for any other problem.
-func (f Fault) MissingDistrict() string {
+func (f Diagnostic) MissingDistrict() string {
 	if f.Cause != causeMissingDistrict {
 		return ""
 	}
@@ -283,14 +283,14 @@ func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
 			continue
 		}
 
-		fault := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask for an opinion yet; load its file, or correct the name",
+		diag := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask for an opinion yet; load its file, or correct the name",
 			excerpt(district))
-		fault.setMissingDistrict(district)
+		diag.setMissingDistrict(district)
 	}
 }
 
 // setMissingDistrict makes f a warning for which [Fault.MissingDistrict] returns district.
-func (f *Fault) setMissingDistrict(district string) {
+func (f *Diagnostic) setMissingDistrict(district string) {
 	f.Warning = true
 	f.Cause = causeMissingDistrict
 	f.Args = []string{district}
@@ -348,14 +348,14 @@ func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bo
 // warnOfMissingDistrict warns, once for each district, that a role is bound to one that is not loaded. The file's
 // own district needs no warning, since this file loads it.
 func (c *districtCheck) warnOfMissingDistrict(at, district string) {
-	isReported := slices.ContainsFunc(c.faults, func(f Fault) bool { return f.MissingDistrict() == district })
+	isReported := slices.ContainsFunc(c.diagnostics, func(f Diagnostic) bool { return f.MissingDistrict() == district })
 	if isReported || district == c.file.District {
 		return
 	}
 
-	fault := c.report(at, "district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name",
+	diag := c.report(at, "district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name",
 		excerpt(district))
-	fault.setMissingDistrict(district)
+	diag.setMissingDistrict(district)
 }
 
 // warnOfMissingUnit warns that a role is bound to a unit that another district does not have. org is the
@@ -366,9 +366,9 @@ func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organi
 		ids = append(ids, existing.ID)
 	}
 
-	fault := c.report(at, "«%s» has no unit «%s»; its units are: %s",
+	diag := c.report(at, "«%s» has no unit «%s»; its units are: %s",
 		district, unit, strings.Join(ids, ", "))
-	fault.Warning = true
+	diag.Warning = true
 }
 
 // boundUnits returns the path of a role's binding and its units. A binding under the procedure overrides the
@@ -420,7 +420,7 @@ func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 			continue
 		}
 		for _, cycle := range machine.DependencyCycles(find) {
-			c.fault("C42", pathOf(&p), cycle.Path).Warning = true
+			c.addError("C42", pathOf(&p), cycle.Path).Warning = true
 		}
 	}
 }
@@ -428,9 +428,9 @@ func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 // acts reports whether a role holds or moves cases of the procedure. Other roles only
 // determine where a child case goes.
 func acts(m *procedure.Machine, role string) bool {
-	mayMake := func(mv *procedure.Move) bool { return slices.Contains(mv.By, role) }
+	mayMake := func(trans *procedure.Transition) bool { return slices.Contains(trans.By, role) }
 	return holds(m, role) || mayMake(m.Open) ||
-		slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Moves, mayMake) })
+		slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Transitions, mayMake) })
 }
 
 // holds reports whether a unit can hold a case of the procedure in this role.
@@ -453,10 +453,10 @@ func (c *districtCheck) checkRoleNames() {
 		switch {
 		case c.roles[role]:
 		case role == organisation.ListKeeper:
-			fault := c.report(path, "the role «%s» was removed together with stored external cases; delete it here", role)
-			fault.Warning = c.isRoleInForce(role) // so that the file of an upgraded district still loads
+			diag := c.report(path, "the role «%s» was removed together with stored external cases; delete it here", role)
+			diag.Warning = c.isRoleInForce(role) // so that the file of an upgraded district still loads
 		case !c.isRoleInForce(role):
-			c.fault("C03", path, excerpt(role)).Hint = didYouMean(role, names)
+			c.addError("C03", path, excerpt(role)).Hint = didYouMean(role, names)
 		}
 	}
 
@@ -514,8 +514,8 @@ func (c *districtCheck) isBody(binding organisation.Binding) bool {
 }
 
 // report records a C04 at path with a message of its own, formatted as by i18n.T.
-func (c *districtCheck) report(path string, msg i18n.Msg, args ...any) *Fault {
-	f := c.fault("C04", path)
+func (c *districtCheck) report(path string, msg i18n.Msg, args ...any) *Diagnostic {
+	f := c.addError("C04", path)
 	f.Message = i18n.Rewordable(msg, args...)
 	return f
 }

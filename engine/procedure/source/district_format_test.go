@@ -17,8 +17,8 @@ func TestAFormattedDistrictIsReadBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := District(path, b).File
-		if got := District(path, FormatDistrict(want)); got.Faults().Err() != nil || !reflect.DeepEqual(got.File, want) {
-			t.Errorf("%s, formatted and read back, has faults %v; want the same district and no error from:\n%s", path, got.Faults(), FormatDistrict(want))
+		if got := District(path, FormatDistrict(want)); got.Diagnostics().Err() != nil || !reflect.DeepEqual(got.File, want) {
+			t.Errorf("%s, formatted and read back, has faults %v; want the same district and no error from:\n%s", path, got.Diagnostics(), FormatDistrict(want))
 		}
 	}
 }
@@ -44,7 +44,7 @@ func FuzzFormatDistrict(f *testing.F) {
 		want := District("", []byte(`{language: 1, district: d, calendar: c, units: {u: {title: U, officers: {o: [r]}}}, roles: {r: u}, procedures: {}}`)).File
 		want.Units[0].Officers[0].Name, want.Units[0].Address = typed, typed
 		got := District("", FormatDistrict(want))
-		if got.Faults().Err() == nil && typed == i18n.Normalise(typed) && !reflect.DeepEqual(got.File, want) {
+		if got.Diagnostics().Err() == nil && typed == i18n.Normalise(typed) && !reflect.DeepEqual(got.File, want) {
 			t.Errorf("%q became %+v", typed, got.Units)
 		}
 	})

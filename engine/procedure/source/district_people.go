@@ -16,7 +16,7 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 	for _, role := range m.Roles {
 		at, units := c.boundUnits(p, role.Name)
 		vacant := staffingOf(m, role.Name).VacantUnits(role.Name, units, c.unit)
-		if len(vacant) == 0 || c.hasFault(at, at) {
+		if len(vacant) == 0 || c.hasDiagnostic(at, at) {
 			continue
 		}
 
@@ -101,25 +101,25 @@ func (c *districtCheck) unit(id string) *organisation.Unit {
 func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.Machine) {
 	reported := map[string]bool{}
 	for _, state := range m.States {
-		for _, move := range state.Moves {
+		for _, transition := range state.Transitions {
 			// If the applicant may make the move too, the case can go on without the barred officer. A move of the
 			// parent case needs no such test, because it cannot have not_by.
-			applicantMayMove := slices.Contains(move.By, procedure.ByApplicant)
-			if len(move.NotBy) == 0 || reported[move.Event] || applicantMayMove {
+			applicantMayMove := slices.Contains(transition.By, procedure.ByApplicant)
+			if len(transition.NotBy) == 0 || reported[transition.Event] || applicantMayMove {
 				continue
 			}
 
-			officers := c.officersForMove(p, state, move)
+			officers := c.officersForTransition(p, state, transition)
 			// With several officers, another can step in. With none, the trouble is a vacancy or a move that no officer
 			// makes, and not the separation of duties.
 			if len(officers) != 1 {
 				continue
 			}
 
-			for _, earlier := range move.NotBy {
+			for _, earlier := range transition.NotBy {
 				if slices.Contains(c.officersForEvent(p, m, earlier), officers[0]) {
-					reported[move.Event] = true
-					c.warnOfOnlyOfficer(p, officers[0], move.Title, titleOfEvent(m, earlier))
+					reported[transition.Event] = true
+					c.warnOfOnlyOfficer(p, officers[0], transition.Title, titleOfEvent(m, earlier))
 					break
 				}
 			}
@@ -128,10 +128,10 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 }
 
 // warnOfOnlyOfficer warns that the only officer who may make a move is barred from it after making an earlier one.
-func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, move, earlier i18n.Text) {
-	fault := c.report(pathOf(p), "only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer",
-		c.file.Mention(officer), move, earlier)
-	fault.Warning = true
+func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, transition, earlier i18n.Text) {
+	diag := c.report(pathOf(p), "only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer",
+		c.file.Mention(officer), transition, earlier)
+	diag.Warning = true
 }
 
 // titleOfEvent returns the title of an event that not_by names, which may be the opening.
@@ -145,24 +145,24 @@ func titleOfEvent(m *procedure.Machine, name string) i18n.Text {
 // officersForEvent returns the officers who may make an event in some state.
 func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure.Machine, event string) []string {
 	if event == procedure.OpenEvent {
-		return c.officersForMove(p, nil, m.Open)
+		return c.officersForTransition(p, nil, m.Open)
 	}
 
 	var officers []string
 	for _, state := range m.States {
-		if move := state.Move(event); move != nil {
-			officers = append(officers, c.officersForMove(p, state, move)...)
+		if transition := state.Transition(event); transition != nil {
+			officers = append(officers, c.officersForTransition(p, state, transition)...)
 		}
 	}
 	return officers
 }
 
-// officersForMove returns the officers whose roles allow them to make a move, sorted. s is nil
+// officersForTransition returns the officers whose roles allow them to make a move, sorted. s is nil
 // for the opening.
-func (c *districtCheck) officersForMove(p *organisation.Procedure, s *procedure.State, move *procedure.Move) []string {
+func (c *districtCheck) officersForTransition(p *organisation.Procedure, s *procedure.State, transition *procedure.Transition) []string {
 	var officers []string
-	for _, role := range move.By {
-		if role == procedure.ByHolder && s != nil {
+	for _, role := range transition.By {
+		if role == procedure.ByAssignee && s != nil {
 			role = s.Owner
 		}
 
@@ -295,7 +295,7 @@ func (c *districtCheck) checkReusedIDs(at, district string, before map[string]or
 
 		namesDiffer := i18n.Fold(here.Name) != i18n.Fold(earlier.Name)
 		hasSameLogin := here.Login != "" && here.Login == earlier.Login
-		if namesDiffer && !hasSameLogin && !c.hasFault("continues", "continues") {
+		if namesDiffer && !hasSameLogin && !c.hasDiagnostic("continues", "continues") {
 			c.report(at, "«%s» is %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
 		}
 	}

@@ -29,9 +29,9 @@ func catalogue(t testing.TB) ProcedureLookup {
 	}
 	known := map[string]read{}
 	for name, b := range files {
-		m, d, faults := Procedure(name+".yaml", b, lookupIn(files))
+		m, d, diags := Procedure(name+".yaml", b, lookupIn(files))
 		if m == nil {
-			t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", name, diags)
 		}
 		known[name] = read{m, d}
 	}
@@ -68,8 +68,8 @@ func TestTheSampleDistrictsAreClean(t *testing.T) {
 		name := filepath.Base(path)
 		t.Run(name, func(t *testing.T) {
 			f := District(name, b)
-			faults := f.Check(running, nil)
-			for _, x := range faults {
+			diags := f.Check(running, nil)
+			for _, x := range diags {
 				if x.Warning {
 					t.Log(x)
 				} else {
@@ -89,9 +89,9 @@ func TestTheSampleDistrictsAreClean(t *testing.T) {
 }
 
 // parseDistrict returns the name, positions and faults of a district file.
-func parseDistrict(file string, b []byte) (string, Positions, Faults) {
+func parseDistrict(file string, b []byte) (string, Positions, Diagnostics) {
 	d := District(file, b)
-	return d.District, d.reader.positions, d.Faults()
+	return d.District, d.reader.positions, d.Diagnostics()
 }
 
 func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
@@ -99,9 +99,9 @@ func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
 	for path, b := range districtFiles(t, "testdata/broken/district/*.yaml") {
 		name := filepath.Base(path)
 		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
-			faults := District(name, b).Check(running, nil)
-			golden(t, strings.TrimSuffix(path, ".yaml")+".want", formatFaults(faults))
-			if len(faults) == 0 {
+			diags := District(name, b).Check(running, nil)
+			golden(t, strings.TrimSuffix(path, ".yaml")+".want", formatDiagnostics(diags))
+			if len(diags) == 0 {
 				t.Error("nothing is said")
 			}
 		})
@@ -110,7 +110,7 @@ func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
 
 func TestAMalformedClassIsReportedAtItsOwnItem(t *testing.T) {
 	const file = "language: 1\ndistrict: hills\nclasses: [remote, Island]\ncalendar: vietnam\nunits: {}\nroles: {}\n"
-	if got := formatFaults(District("x.yaml", []byte(file)).Faults()); !strings.Contains(got, ":3:19 classes.2: C04") {
+	if got := formatDiagnostics(District("x.yaml", []byte(file)).Diagnostics()); !strings.Contains(got, ":3:19 classes.2: C04") {
 		t.Errorf("faults of the district:\n%s\nwant C04 for classes.2 at 3:19", got)
 	}
 }
@@ -129,9 +129,9 @@ units: {mot-cua: {title: Một cửa | One-stop desk, officers: {an: [desk, sign
 roles: {desk: mot-cua, signer: mot-cua}
 procedures: {sample: {version: 1, within: {legal: 3 working days}}}
 `
-	faults := District("x.yaml", []byte(text)).Check(running, nil)
-	if len(faults) != 1 || !faults[0].Warning || faults[0].Path != "procedures.sample.within" {
-		t.Errorf("faults = %v; want one warning about the key within", faults)
+	diags := District("x.yaml", []byte(text)).Check(running, nil)
+	if len(diags) != 1 || !diags[0].Warning || diags[0].Path != "procedures.sample.within" {
+		t.Errorf("faults = %v; want one warning about the key within", diags)
 	}
 }
 
@@ -152,9 +152,9 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 	ubnd := "  ubnd: {" + title + "officers: {huong: signer}}\n"
 	whole := "  mot-cua: {" + title + "officers: {an: desk}}\n" + ubnd
 	f := District("x.yaml", file(whole))
-	faults := f.Check(running, nil)
-	if len(faults) > 0 {
-		t.Fatalf("Check of a fully staffed district = %v; want no fault", faults)
+	diags := f.Check(running, nil)
+	if len(diags) > 0 {
+		t.Fatalf("Check of a fully staffed district = %v; want no fault", diags)
 	}
 	now, err := (*organisation.Timeline)(nil).With(1, time.Time{}, calendar.Vietnam.Zone(), f.Facts())
 	if err != nil {
@@ -185,9 +185,9 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 		if strings.Contains(c.units, "uy-ban") {
 			text = []byte(strings.Replace(string(text), "signer: ubnd", "signer: uy-ban", 1))
 		}
-		faults := District("x.yaml", text).Check(running, func(string) (*organisation.View, map[string]organisation.Person) { return c.now, nil })
-		said := fmt.Sprint(faults)
-		if faults.ErrorCount() != c.errors || !strings.Contains(said, c.want) || c.want == "" && len(faults) > 0 {
+		diags := District("x.yaml", text).Check(running, func(string) (*organisation.View, map[string]organisation.Person) { return c.now, nil })
+		said := fmt.Sprint(diags)
+		if diags.ErrorCount() != c.errors || !strings.Contains(said, c.want) || c.want == "" && len(diags) > 0 {
 			t.Errorf("%s: Check = %s; want %d errors and the text %q (no fault if that is empty)", c.name, said, c.errors, c.want)
 		}
 	}

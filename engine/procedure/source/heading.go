@@ -52,7 +52,7 @@ func ReadHeading(b []byte) Heading {
 	def := &procedure.Definition{}
 	r, _ := decodeFile("", headingLines(b), headerKeys(def))
 	isComplete := def.Name != "" && def.Version != 0 && !def.Title.IsZero()
-	if len(r.faults) > 0 || !isComplete {
+	if len(r.diagnostics) > 0 || !isComplete {
 		def = Read(b).Definition
 	}
 

@@ -19,12 +19,12 @@ func FuzzReadHeading(f *testing.F) {
 	f.Add([]byte("\ufeff---\nprocedure: p\nversion: 2\ntitle: Thư\n\"code\": A\n" + rest))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		got := source.ReadHeading(b)
-		d, _, faults := source.Parse("", b)
+		d, _, diags := source.Parse("", b)
 		want := source.Heading{
 			Name: d.Name, Version: d.Version, Code: d.Code, Level: d.Level, Title: d.Title, Sector: d.Sector,
 			Decision: d.Legal.Decision, From: d.Legal.From, Confidential: d.Confidential,
 		}
-		if faults.Err() == nil && got != want {
+		if diags.Err() == nil && got != want {
 			t.Errorf("%+v, want %+v", got, want)
 		}
 	})

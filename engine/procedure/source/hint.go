@@ -167,7 +167,7 @@ func hasUnclosedBracket(s string) bool {
 
 // hintFor returns a hint for a fault of Compile: the nearest valid name, or that a related
 // procedure is among the broken ones.
-func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool) i18n.Text {
+func hintFor(d *procedure.Definition, f procedure.Diagnostic, broken map[string]bool) i18n.Text {
 	switch {
 	case f.Code == "C03": // an undeclared name
 		return didYouMean(f.Args[0], candidates(d, f))
@@ -182,7 +182,7 @@ func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool)
 }
 
 // candidates returns the names to suggest where a C03 fault found an unknown one. Its cause tells the kind of name.
-func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
+func candidates(def *procedure.Definition, f procedure.Diagnostic) (names []string) {
 	keys := strings.Split(f.Path, ".")
 	keys = keys[max(len(keys)-2, 0):] // the key, perhaps with the number of an item
 
@@ -198,22 +198,22 @@ func candidates(def *procedure.Definition, f procedure.Fault) (names []string) {
 		}
 		// These keywords are valid under by, but not in the other places of a role, such as owner.
 		if slices.Contains(keys, "by") {
-			names = append(names, procedure.ByHolder, procedure.ByApplicant, procedure.ByParent, procedure.ByProgram)
+			names = append(names, procedure.ByAssignee, procedure.ByApplicant, procedure.ByParent, procedure.ByProgram)
 		}
 	case "event":
-		for _, move := range def.Everywhere {
-			names = append(names, move.Event)
+		for _, transition := range def.Everywhere {
+			names = append(names, transition.Event)
 		}
 		for _, state := range def.States {
-			for _, move := range state.Moves {
-				names = append(names, move.Event)
+			for _, transition := range state.Transitions {
+				names = append(names, transition.Event)
 			}
 		}
 	case "class":
 		for _, class := range def.Classes {
 			names = append(names, class.Name)
 		}
-	case "clock":
+	case "timer":
 		for _, timer := range def.Timers {
 			names = append(names, timer.Name)
 		}

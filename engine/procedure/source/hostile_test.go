@@ -26,53 +26,53 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 		files[fmt.Sprintf("%q filling 256 KB", p)] = strings.Repeat(p, maxBytes/len(p))
 	}
 	const head = "language: 1\nprocedure: x\nstates:\n"
-	var states, moves, roles, texts strings.Builder
+	var states, transitions, roles, texts strings.Builder
 	for i := range 4000 {
 		fmt.Fprintf(&states, "  s%d: {owner: o%d, within: 5 days}\n", i, i)
-		fmt.Fprintf(&moves, "      m%d: {to: s%d, by: [r%d]}\n", i, i, i)
+		fmt.Fprintf(&transitions, "      m%d: {to: s%d, by: [r%d]}\n", i, i, i)
 		fmt.Fprintf(&roles, "  r%d: x\n", i)
 		fmt.Fprintf(&texts, "k%d: %s\n", i, "y")
 	}
 	files["4000 states"] = head + states.String()
-	files["4000 moves"] = head + "  s1:\n    moves:\n" + moves.String()
-	files["4000 moves everywhere"] = "everywhere:\n" + strings.ReplaceAll(moves.String(), "      ", "  ") + head + "  s1: {owner: a}\n"
+	files["4000 moves"] = head + "  s1:\n    transitions:\n" + transitions.String()
+	files["4000 moves everywhere"] = "everywhere:\n" + strings.ReplaceAll(transitions.String(), "      ", "  ") + head + "  s1: {owner: a}\n"
 	files["4000 roles"] = "roles:\n" + roles.String()
 	files["4000 unknown keys"] = texts.String()
 	files["a key of 100 KB over many"] = "\"" + strings.Repeat("k", 100<<10) + "\":\n" + strings.Repeat("  - y\n", 10000)
-	files["a guard of 200 KB"] = head + "  s1: {owner: a, moves: {m: {when: \"" + strings.Repeat("1+", 100<<10) + "1\"}}}"
+	files["a guard of 200 KB"] = head + "  s1: {owner: a, transitions: {m: {when: \"" + strings.Repeat("1+", 100<<10) + "1\"}}}"
 	files["20,000 brackets"] = "title: " + strings.Repeat("[", 20000)
 	files["larger than 256 KB"] = strings.Repeat("a", maxBytes+1)
 	for name, text := range files {
 		t.Run(name, func(t *testing.T) {
 			before := cpuTime(t)
-			m, d, faults := Procedure("x.yaml", []byte(text), nil)
-			district := faults
+			m, d, diags := Procedure("x.yaml", []byte(text), nil)
+			district := diags
 			if !strings.Contains(name, "filling") { // those fail before their keys are read
-				district = District("x.yaml", []byte(text)).Faults()
+				district = District("x.yaml", []byte(text)).Diagnostics()
 			}
 			if spent := cpuTime(t) - before; spent > limit {
 				t.Errorf("took %v", spent)
 			}
-			if m != nil || d == nil || faults.ErrorCount() == 0 || district.ErrorCount() == 0 {
-				t.Errorf("machine %v, definition %v, %d and %d errors", m != nil, d != nil, faults.ErrorCount(), district.ErrorCount())
+			if m != nil || d == nil || diags.ErrorCount() == 0 || district.ErrorCount() == 0 {
+				t.Errorf("machine %v, definition %v, %d and %d errors", m != nil, d != nil, diags.ErrorCount(), district.ErrorCount())
 			}
-			checkFaults(t, text, faults)
-			checkFaults(t, text, district)
+			checkDiagnostics(t, text, diags)
+			checkDiagnostics(t, text, district)
 		})
 	}
 }
 
-// checkFaults fails unless the faults are in order, inside the file, of a known
+// checkDiagnostics fails unless the faults are in order, inside the file, of a known
 // code, and each is one readable line of bounded length.
-func checkFaults(t *testing.T, text string, faults Faults) {
+func checkDiagnostics(t *testing.T, text string, diags Diagnostics) {
 	t.Helper()
 	lines := 1 + strings.Count(text, "\n") + strings.Count(text, "\r")
-	for i, f := range faults {
+	for i, f := range diags {
 		if f.Line < 1 || f.Line > lines || f.Col < 1 || f.Col > len(text)+1 {
 			t.Fatalf("%s is outside the file", f)
 		}
-		if i > 0 && (f.Line < faults[i-1].Line || f.Line == faults[i-1].Line && f.Col < faults[i-1].Col) {
-			t.Fatalf("%s comes after %s", f, faults[i-1])
+		if i > 0 && (f.Line < diags[i-1].Line || f.Line == diags[i-1].Line && f.Col < diags[i-1].Col) {
+			t.Fatalf("%s comes after %s", f, diags[i-1])
 		}
 		for _, l := range []i18n.Lang{i18n.VI, i18n.EN} {
 			said := f.In(l)
@@ -94,14 +94,14 @@ func FuzzProcedure(f *testing.F) {
 	}
 	f.Add(readFile(f, "../../../procedures/testdata/base.yaml"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		m, d, faults := Procedure("x.yaml", b, lookup)
-		if d == nil || (m == nil) != (faults.ErrorCount() > 0) {
-			t.Fatalf("machine %v, definition %v, faults %v", m != nil, d != nil, faults)
+		m, d, diags := Procedure("x.yaml", b, lookup)
+		if d == nil || (m == nil) != (diags.ErrorCount() > 0) {
+			t.Fatalf("machine %v, definition %v, faults %v", m != nil, d != nil, diags)
 		}
-		checkFaults(t, string(b), faults)
+		checkDiagnostics(t, string(b), diags)
 		again, _, said := Procedure("x.yaml", b, lookup)
-		if len(said) != len(faults) || m != nil && again.RulesHash != m.RulesHash {
-			t.Fatalf("read twice, it says %v and %v", faults, said)
+		if len(said) != len(diags) || m != nil && again.RulesHash != m.RulesHash {
+			t.Fatalf("read twice, it says %v and %v", diags, said)
 		}
 	})
 }
@@ -114,7 +114,7 @@ func FuzzDistrict(f *testing.F) {
 	}
 	running := catalogue(f)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		checkFaults(t, string(b), District("x.yaml", b).Check(running, nil))
+		checkDiagnostics(t, string(b), District("x.yaml", b).Check(running, nil))
 	})
 }
 
@@ -126,8 +126,8 @@ func BenchmarkProcedure(b *testing.B) {
 		b.SetBytes(int64(len(text)))
 		b.ReportAllocs()
 		for b.Loop() {
-			if _, _, faults := Parse("x.yaml", text); faults.ErrorCount() > 0 {
-				b.Fatalf("faults of Parse = %v; want no error", faults)
+			if _, _, diags := Parse("x.yaml", text); diags.ErrorCount() > 0 {
+				b.Fatalf("faults of Parse = %v; want no error", diags)
 			}
 		}
 	})
@@ -135,8 +135,8 @@ func BenchmarkProcedure(b *testing.B) {
 		b.SetBytes(int64(len(text)))
 		b.ReportAllocs()
 		for b.Loop() {
-			if m, _, faults := Procedure("x.yaml", text, lookup); m == nil {
-				b.Fatalf("Procedure gave no machine: %v", faults)
+			if m, _, diags := Procedure("x.yaml", text, lookup); m == nil {
+				b.Fatalf("Procedure gave no machine: %v", diags)
 			}
 		}
 	})
@@ -148,8 +148,8 @@ func BenchmarkProcedure(b *testing.B) {
 		}
 		b.ReportAllocs()
 		for b.Loop() {
-			if m, faults := procedure.Compile(d, children); m == nil {
-				b.Fatalf("Compile gave no machine: %v", faults)
+			if m, diags := procedure.Compile(d, children); m == nil {
+				b.Fatalf("Compile gave no machine: %v", diags)
 			}
 		}
 	})

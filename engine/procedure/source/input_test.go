@@ -50,23 +50,23 @@ states:
     owner: desk
     duty: Check
     within: [{when: "'dry' in classes", within: 9 days}, 5 days]
-    moves:
+    transitions:
       offer: {title: Offer, needs: [terms, "plan?"], issues: terms, to: wait}
   wait:
     owner: desk
     duty: Wait
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       agree: {title: Agree, by: [applicant, desk], to: done}
   done: {title: Done, outcome: done}
 `
 
 // lint returns the code and the path of each fault of a file.
 func lint(file string) string {
-	_, _, faults := Procedure("p.yaml", []byte(file), nil)
+	_, _, diags := Procedure("p.yaml", []byte(file), nil)
 	var found []string
-	for _, f := range faults {
+	for _, f := range diags {
 		found = append(found, f.Code+" "+f.Path)
 	}
 	return strings.Join(found, "; ")
@@ -74,9 +74,9 @@ func lint(file string) string {
 
 func mustCompile(t *testing.T, file string) *procedure.Machine {
 	t.Helper()
-	m, _, faults := Procedure("p.yaml", []byte(file), nil)
-	if len(faults) > 0 {
-		t.Fatalf("faults of the procedure:\n%s\nwant none in:\n%s", formatFaults(faults), file)
+	m, _, diags := Procedure("p.yaml", []byte(file), nil)
+	if len(diags) > 0 {
+		t.Fatalf("faults of the procedure:\n%s\nwant none in:\n%s", formatDiagnostics(diags), file)
 	}
 	return m
 }
@@ -93,9 +93,9 @@ func TestTheKeysOfAFormAreRead(t *testing.T) {
 
 	// The desk can give the office's field with each move that may come before the receipt.
 	arrived := m.State("arrived")
-	for _, move := range []*procedure.Move{m.Open, arrived.Move("accept"), arrived.Move("request_supplement")} {
-		if !slices.Contains(move.Needs, procedure.Need{Name: "protected", Optional: true}) {
-			t.Errorf("%s needs %v", move.Event, move.Needs)
+	for _, transition := range []*procedure.Transition{m.Open, arrived.Transition("accept"), arrived.Transition("request_supplement")} {
+		if !slices.Contains(transition.Needs, procedure.Need{Name: "protected", Optional: true}) {
+			t.Errorf("%s needs %v", transition.Event, transition.Needs)
 		}
 	}
 
@@ -189,9 +189,9 @@ func TestFaultsInTheKeysOfAForm(t *testing.T) {
 		}
 	}
 
-	_, _, faults := Procedure("p.yaml", []byte(edited(t, well, "by: applicant", "from_parent: true")), nil)
-	if !strings.Contains(formatFaults(faults), "write «by: parent»") {
-		t.Errorf("faults with from_parent:\n%s\nwant the hint to write «by: parent»", formatFaults(faults))
+	_, _, diags := Procedure("p.yaml", []byte(edited(t, well, "by: applicant", "from_parent: true")), nil)
+	if !strings.Contains(formatDiagnostics(diags), "write «by: parent»") {
+		t.Errorf("faults with from_parent:\n%s\nwant the hint to write «by: parent»", formatDiagnostics(diags))
 	}
 }
 
@@ -213,15 +213,15 @@ func TestWhatAnApplicantGivesAndGets(t *testing.T) {
 		{"", []string{"30 days", "[{when: data.online, within: 1 day}, 30 days]"}},
 		{"C70 open.needs", []string{`"fee_paid?"`, "fee_paid"}},
 		{"C70 open.needs", []string{"title: Urgent", "by: office, title: Urgent"}},
-		{"C70 states.wait.moves.agree.needs", []string{"title: Agree", "title: Agree, needs: online"}},
+		{"C70 states.wait.transitions.agree.needs", []string{"title: Agree", "title: Agree, needs: online"}},
 
-		{"C71 states.check.moves.offer", []string{"issues: terms", "issues: notice"}},
+		{"C71 states.check.transitions.offer", []string{"issues: terms", "issues: notice"}},
 		{"", []string{"issues: terms", `issues: "terms?"`}},
 		{"", []string{"issues: terms", "issues: result"}},
 		{"", []string{"issues: terms", "issues: notice", "Agree, by: [applicant, desk]", "Hand over"}},
 
 		{"", []string{"within: 30 days", asPayment, "Agree, by: [applicant,", "Paid, by: [program,"}},
-		{"C48 states.wait.moves.agree.by", []string{"within: 30 days", asPayment, "Agree, by: [", "Paid, by: [program, "}},
+		{"C48 states.wait.transitions.agree.by", []string{"within: 30 days", asPayment, "Agree, by: [", "Paid, by: [program, "}},
 	} {
 		if got := lint(edited(t, drilling, tc.edits...)); got != tc.want {
 			t.Errorf("%q: got %q, want %q", tc.edits, got, tc.want)
@@ -246,7 +246,7 @@ states:
     duty: Wait
     waits_for: applicant
     within: 5 days
-    moves:
+    transitions:
       agree: {title: Agree, by: desk, needs: ["urgent?"], to: done}
   done: {title: Done, outcome: done}
 `
@@ -276,12 +276,12 @@ states:
 		{"the child's applicant gives it", returns, asks, true},
 		{"the child keeps it for the office", returns, marked(asks, "office"), false},
 	} {
-		_, faults := procedure.Compile(Read([]byte(tc.parent)).Definition, func(string) *procedure.Definition {
+		_, diags := procedure.Compile(Read([]byte(tc.parent)).Definition, func(string) *procedure.Definition {
 			return Read([]byte(tc.child)).Definition
 		})
-		isC70 := func(f procedure.Fault) bool { return f.Code == "C70" && f.Path == "data.urgent" }
-		if slices.ContainsFunc(faults, isC70) != tc.isRefused {
-			t.Errorf("%s: faults of Compile = %v; want C70 at data.urgent: %v", tc.name, faults, tc.isRefused)
+		isC70 := func(f procedure.Diagnostic) bool { return f.Code == "C70" && f.Path == "data.urgent" }
+		if slices.ContainsFunc(diags, isC70) != tc.isRefused {
+			t.Errorf("%s: faults of Compile = %v; want C70 at data.urgent: %v", tc.name, diags, tc.isRefused)
 		}
 	}
 }

@@ -11,7 +11,7 @@ func TestKindOf(t *testing.T) {
 		"calendar: vietnam\r\ndistrict: a\r\n":              source.KindDistrict,
 		"\ufeffcalendar: ours\n":                            source.KindCalendar,
 		"mapping: 1\ncalendar: weekdays\n":                  source.KindMapping,
-		"language: 1\nframework: f\n":                       source.KindFramework,
+		"language: 1\nframework: f\n":                       source.KindIndicatorSet,
 		"procedure: p\ndata:\n  district: {type: string}\n": source.KindProcedure,
 		"": source.KindProcedure,
 	} {

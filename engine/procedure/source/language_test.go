@@ -21,8 +21,8 @@ func TestTheProceduresOfTheReferenceLintClean(t *testing.T) {
 		if !strings.HasPrefix(text, "language: 1\n") {
 			text = permitWith(t, text)
 		}
-		if m, _, faults := Procedure("example.yaml", []byte(text), lookupIn(shipped(t))); m == nil || len(faults) > 0 {
-			t.Errorf("example:\n%s\nhas faults:\n%s\nwant a machine and no fault", text, formatFaults(faults))
+		if m, _, diags := Procedure("example.yaml", []byte(text), lookupIn(shipped(t))); m == nil || len(diags) > 0 {
+			t.Errorf("example:\n%s\nhas faults:\n%s\nwant a machine and no fault", text, formatDiagnostics(diags))
 		}
 	}
 }
@@ -32,7 +32,7 @@ func TestTheProceduresOfTheReferenceLintClean(t *testing.T) {
 func permitWith(t *testing.T, keys string) string {
 	const state = "  check:\n"
 	const consult = "  consult: {owner: office, duty: Wait, waits_for: child, within: 12 days, " +
-		"moves: {answered: {title: Answered, after: all children, to: sign}}}\n"
+		"transitions: {answered: {title: Answered, after: all children, to: sign}}}\n"
 	indented := "    " + strings.ReplaceAll(strings.TrimSpace(keys), "\n", "\n    ") + "\n"
 	return strings.NewReplacer(
 		state, state+indented,
@@ -49,8 +49,8 @@ func TestTheCatalogueLintsClean(t *testing.T) {
 	files := shipped(t)
 	for name, b := range files {
 		t.Run(name, func(t *testing.T) {
-			m, d, faults := Procedure(name+".yaml", b, lookupIn(files))
-			for _, x := range faults {
+			m, d, diags := Procedure(name+".yaml", b, lookupIn(files))
+			for _, x := range diags {
 				if x.Warning {
 					t.Log(x)
 				} else {

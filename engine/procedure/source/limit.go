@@ -13,11 +13,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// allowance reads the value of within: a limit, a list of guarded limits, or a reason. want describes the expected
+// budget reads the value of within: a limit, a list of guarded limits, or a reason. want describes the expected
 // value in a fault. It is wantReason for a state or a step, which may also have "as NAME" or a share of the total.
-func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
+func (r *reader) budget(n *node, path, want string) procedure.BudgetDef {
 	if n.kind == listNode {
-		return procedure.AllowanceDef{Limits: r.limits(n, path)}
+		return procedure.BudgetDef{Limits: r.limits(n, path)}
 	}
 
 	// Only a state or a step may share the time of another, or have a share of the total.
@@ -28,27 +28,27 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 		isValidName := name != "" && len(name) <= maxName
 		// A reason for having no limit may begin with "as" too.
 		if isShared && isValidName && !isProse(n) {
-			return procedure.AllowanceDef{As: name}
+			return procedure.BudgetDef{As: name}
 		}
 		if share, ok := parseShare(n.text); ok {
-			return allowanceOfLimit(share)
+			return budgetOfLimit(share)
 		}
 	}
 
 	if isProse(n) {
-		return procedure.AllowanceDef{Reason: r.text(n, path)}
+		return procedure.BudgetDef{Reason: r.text(n, path)}
 	}
 
 	limit, ok := r.limit(n, path, want)
 	if !ok { // the fault is recorded
-		return procedure.AllowanceDef{}
+		return procedure.BudgetDef{}
 	}
-	return allowanceOfLimit(limit)
+	return budgetOfLimit(limit)
 }
 
-// allowanceOfLimit returns the allowance that has one limit, without a guard.
-func allowanceOfLimit(limit sla.Limit) procedure.AllowanceDef {
-	return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: limit}}}
+// budgetOfLimit returns the allowance that has one limit, without a guard.
+func budgetOfLimit(limit sla.Limit) procedure.BudgetDef {
+	return procedure.BudgetDef{Limits: []procedure.LimitDef{{Limit: limit}}}
 }
 
 // limits reads a list whose items are limits or maps {when, within}.
@@ -71,8 +71,8 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 		var guarded procedure.LimitDef
 		guardedLimitKeys(&guarded).decode(r, item, at)
 		// The limit is zero if within is missing or invalid. An invalid one has been reported already.
-		if guarded.Limit == (sla.Limit{}) && !r.hasFault(at, at+".within") {
-			r.fault("C04", at, "within", wantLimit)
+		if guarded.Limit == (sla.Limit{}) && !r.hasDiagnostic(at, at+".within") {
+			r.addError("C04", at, "within", wantLimit)
 		}
 		list = append(list, guarded)
 	})
@@ -154,16 +154,16 @@ func resolveShared(d *procedure.Definition) {
 }
 
 // copiedTimerLimits returns an error for each state that says "within: as TIMER".
-func copiedTimerLimits(d *procedure.Definition) (faults []procedure.Fault) {
+func copiedTimerLimits(d *procedure.Definition) (diags []procedure.Diagnostic) {
 	for _, state := range d.States {
 		name := state.Within.As
 		isNamed := func(timer procedure.TimerDef) bool { return timer.Name == name }
 		if name != "" && slices.ContainsFunc(d.Timers, isNamed) {
 			path := "states." + state.Name + ".within"
-			faults = append(faults, procedure.Fault{Code: "C72", Path: path, Args: []string{name}})
+			diags = append(diags, procedure.Diagnostic{Code: "C72", Path: path, Args: []string{name}})
 		}
 	}
-	return faults
+	return diags
 }
 
 // warnings reads warn_at: one warning or a list.
@@ -198,7 +198,7 @@ func parseWarning(s string) (sla.Warning, bool) {
 func (r *reader) expectedLimit(n *node, path, want string) {
 	if n.kind != invalidNode {
 		n.reported = true
-		r.fault("C04", path, excerpt(cmp.Or(n.text, lastKey(path))), want).Hint = limitHint(n)
+		r.addError("C04", path, excerpt(cmp.Or(n.text, lastKey(path))), want).Hint = limitHint(n)
 	}
 }
 

@@ -77,7 +77,7 @@ func (m mapping) decode(r *reader, n *node, path string) {
 func (m mapping) reportMissing(r *reader, path string, given []string) {
 	for _, f := range m {
 		if f.required && !slices.Contains(given, f.key) {
-			r.fault("C04", joinPath(path, f.key), f.key, wantKey)
+			r.addError("C04", joinPath(path, f.key), f.key, wantKey)
 		}
 	}
 }
@@ -86,19 +86,19 @@ func (m mapping) reportMissing(r *reader, path string, given []string) {
 // valid keys, reportUnknownKey returns that key, and otherwise "".
 func (r *reader) reportUnknownKey(path, key string, valid []string) (meant string) {
 	if key == "from_parent" && strings.HasPrefix(path, "data.") { // files of earlier releases have it
-		r.fault("C01 from_parent", joinPath(path, key), key)
+		r.addError("C01 from_parent", joinPath(path, key), key)
 		return ""
 	}
 
-	fault := r.fault("C01", joinPath(path, key), excerpt(key))
+	diag := r.addError("C01", joinPath(path, key), excerpt(key))
 
 	meant = nearest(key, valid)
 	if meant == "" {
-		fault.Hint = r.sectionHint(key)
+		diag.Hint = r.sectionHint(key)
 		return ""
 	}
 
-	fault.Hint = hintDidYouMean(meant)
+	diag.Hint = hintDidYouMean(meant)
 	r.misspelt = append(r.misspelt, joinPath(path, meant))
 	return meant
 }
@@ -181,7 +181,7 @@ func officerID(s *string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		*s = r.str(n, path, wantWord)
 		if len(*s) > organisation.MaxOfficerID {
-			r.fault("C03", path, excerpt(*s))
+			r.addError("C03", path, excerpt(*s))
 			*s = ""
 		}
 	})
@@ -215,13 +215,13 @@ func date(d *calendar.Date) decoder { return textValue(d, wantDate) }
 
 func guard(s *string) decoder { return with(s, (*reader).guard) }
 
-func allowance(a *procedure.AllowanceDef, want string) decoder {
-	return decodeFunc(func(r *reader, n *node, path string) { *a = r.allowance(n, path, want) })
+func budget(a *procedure.BudgetDef, want string) decoder {
+	return decodeFunc(func(r *reader, n *node, path string) { *a = r.budget(n, path, want) })
 }
 
 // language decodes the key language of a kind of file that has only edition 1.
 var language = decodeFunc(func(r *reader, n *node, path string) {
 	if i := r.positiveInt(n, path); i > 1 {
-		r.fault("C01 language", path, n.text)
+		r.addError("C01 language", path, n.text)
 	}
 })

@@ -28,8 +28,8 @@ func RoleNeeds(m *procedure.Machine) (needs []RoleNeed) {
 	}
 
 	for _, state := range m.States {
-		for _, move := range state.Moves {
-			needs = append(needs, separationNeeds(m, state, move)...)
+		for _, transition := range state.Transitions {
+			needs = append(needs, separationNeeds(m, state, transition)...)
 		}
 		for _, child := range state.Opens {
 			request := m.Request(child.Name)
@@ -48,9 +48,9 @@ func RoleNeeds(m *procedure.Machine) (needs []RoleNeed) {
 }
 
 // separationNeeds returns the needs that follow from the not_by of a move.
-func separationNeeds(m *procedure.Machine, state *procedure.State, move *procedure.Move) (needs []RoleNeed) {
-	for _, event := range move.NotBy {
-		role, earlier := onlyMaker(m, move.Event, state), onlyMaker(m, event, m.States...)
+func separationNeeds(m *procedure.Machine, state *procedure.State, transition *procedure.Transition) (needs []RoleNeed) {
+	for _, event := range transition.NotBy {
+		role, earlier := onlyMaker(m, transition.Event, state), onlyMaker(m, event, m.States...)
 		if role != nil && earlier != nil {
 			needs = append(needs, RoleNeed{Role: role.Name, Title: role.Title, ApartFrom: earlier.Name})
 		}
@@ -65,12 +65,12 @@ func onlyMaker(m *procedure.Machine, event string, states ...*procedure.State) *
 		makers = slices.Clone(m.Open.By)
 	}
 	for _, state := range states {
-		move := state.Move(event)
-		if move == nil {
+		transition := state.Transition(event)
+		if transition == nil {
 			continue
 		}
-		for _, maker := range move.By {
-			if maker == procedure.ByHolder {
+		for _, maker := range transition.By {
+			if maker == procedure.ByAssignee {
 				maker = state.Owner
 			}
 			makers = append(makers, maker)

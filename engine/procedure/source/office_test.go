@@ -14,7 +14,7 @@ import (
 const extractFile = "../../../procedures/testdata/opinion/land-extract.yaml"
 
 // extract compiles extractFile after replacing each text by the one that follows it.
-func extract(t *testing.T, changes ...string) (*procedure.Machine, *procedure.Definition, Faults) {
+func extract(t *testing.T, changes ...string) (*procedure.Machine, *procedure.Definition, Diagnostics) {
 	t.Helper()
 	text := string(readFile(t, extractFile))
 	for change := range slices.Chunk(changes, 2) {
@@ -29,9 +29,9 @@ func extract(t *testing.T, changes ...string) (*procedure.Machine, *procedure.De
 // soundExtract is extract for a file that must have neither errors nor warnings.
 func soundExtract(t *testing.T, changes ...string) *procedure.Machine {
 	t.Helper()
-	m, _, faults := extract(t, changes...)
-	if len(faults) > 0 {
-		t.Fatalf("faults of the procedure:\n%s\nwant none", formatFaults(faults))
+	m, _, diags := extract(t, changes...)
+	if len(diags) > 0 {
+		t.Fatalf("faults of the procedure:\n%s\nwant none", formatDiagnostics(diags))
 	}
 	return m
 }
@@ -48,8 +48,8 @@ func outlineOf(m *procedure.Machine) (lines []string) {
 		for _, guarded := range state.Within.Limits {
 			parts = append(parts, guarded.Limit.String())
 		}
-		for _, move := range state.Moves {
-			parts = append(parts, fmt.Sprintf("%s%s→%s", move.Event, listOf(move.Needs, formatNeed), move.Branches[0].To))
+		for _, transition := range state.Transitions {
+			parts = append(parts, fmt.Sprintf("%s%s→%s", transition.Event, listOf(transition.Needs, formatNeed), transition.Branches[0].To))
 		}
 		lines = append(lines, strings.Join(parts, "; "))
 	}
@@ -83,9 +83,9 @@ func TestAStateAtAnotherOfficeOpensOneRequest(t *testing.T) {
 
 func TestAnOfficeThatMakesAMoveItselfNeedsAUnit(t *testing.T) {
 	for by, needsUnit := range map[string]bool{"desk": false, "[desk, archive]": true} {
-		m, d, faults := extract(t, "by: desk, to: withdrawn", "by: "+by+", to: withdrawn")
+		m, d, diags := extract(t, "by: desk, to: withdrawn", "by: "+by+", to: withdrawn")
 		if m == nil {
-			t.Fatalf("extract with by: %s gave no machine:\n%s", by, formatFaults(faults))
+			t.Fatalf("extract with by: %s gave no machine:\n%s", by, formatDiagnostics(diags))
 		}
 
 		isAtHome := indexOfNamed(d.HomeRoles(), "archive") >= 0
@@ -140,8 +140,8 @@ func TestAPeriodIsNotTheLimitOfARequest(t *testing.T) {
 		t.Errorf("the office has %s, want the total", got)
 	}
 
-	_, _, faults := extract(t, append(noLimit, warns, "deadline: false")...)
-	if got := formatFaults(faults); !strings.Contains(got, "states.at_archive.within: C07") {
+	_, _, diags := extract(t, append(noLimit, warns, "deadline: false")...)
+	if got := formatDiagnostics(diags); !strings.Contains(got, "states.at_archive.within: C07") {
 		t.Errorf("with a period as its only timer, the faults are:\n%s", got)
 	}
 }
@@ -165,9 +165,9 @@ func TestTheTemplatesOfStepsAndAdviceNeverChange(t *testing.T) {
 	}
 	golden(t, strings.TrimSuffix(extractFile, ".yaml")+".long", got)
 
-	again, _, faults := Procedure(extractFile, Format(d), nil)
+	again, _, diags := Procedure(extractFile, Format(d), nil)
 	if again == nil || again.RulesHash != m.RulesHash || again.TextsHash != m.TextsHash {
-		t.Errorf("the formatted file is another procedure:\n%s%s", formatFaults(faults), Format(d))
+		t.Errorf("the formatted file is another procedure:\n%s%s", formatDiagnostics(diags), Format(d))
 	}
 	_, schema := readSchema(t, "procedure.schema.json")
 	if err := validate(t, schema, extractFile, readFile(t, extractFile)); err != nil {
@@ -184,7 +184,7 @@ func TestAnAdvisoryOpinionGetsEverything(t *testing.T) {
 	if got, want := listOf(advisory.Open.Needs, formatNeed), `["area?", "holder_name?", "opinion?", "place?", "record?"]`; got != want {
 		t.Errorf("it takes %s, want %s", got, want)
 	}
-	if got := advisory.State("asked").Move("agree").Needs[0].Name; got == "opinion" {
+	if got := advisory.State("asked").Transition("agree").Needs[0].Name; got == "opinion" {
 		t.Error("its answer would replace a document of the case")
 	}
 
@@ -272,17 +272,17 @@ func TestFaultsOfAStateAtAnotherOffice(t *testing.T) {
 			"warn_at: 1 working day before", "warn_at: 1 working day before, paused_in: [at_archive]",
 			"within: 3 working days", "within: It is not counted",
 		}, ""},
-		{"no move for the office", []string{"answer: {", "answer: {by: desk, "}, "C34 no answer states.at_archive.moves"},
-		{"a move with when", []string{returns, "when: has(data.area), " + returns}, "C34 refusable " + ward + ".moves.return_case"},
-		{"a move with at_most", []string{returns, "at_most: 2, " + returns}, "C34 refusable " + ward + ".moves.return_case"},
+		{"no move for the office", []string{"answer: {", "answer: {by: desk, "}, "C34 no answer states.at_archive.transitions"},
+		{"a move with when", []string{returns, "when: has(data.area), " + returns}, "C34 refusable " + ward + ".transitions.return_case"},
+		{"a move with at_most", []string{returns, "at_most: 2, " + returns}, "C34 refusable " + ward + ".transitions.return_case"},
 		{
 			"a move that refuses",
 			[]string{"true, to: prepare", "true, choose: [{when: has(data.area), refuse: Too late}, {to: prepare}]"},
-			"C34 refusable " + ward + ".moves.return_case",
+			"C34 refusable " + ward + ".transitions.return_case",
 		},
-		{"a move that asks the applicant", []string{"[reason], sends_back", "[reason, lacks], sends_back"}, "C34 asks " + ward + ".moves.return_case"},
+		{"a move that asks the applicant", []string{"[reason], sends_back", "[reason, lacks], sends_back"}, "C34 asks " + ward + ".transitions.return_case"},
 		{"a guard on a move of the desk", []string{"by: desk, to: withdrawn", "by: desk, when: has(data.area), to: withdrawn"}, ""},
-		{"an unmarked return", []string{"sends_back: true, ", ""}, "C28  " + ward + ".moves.return_case"},
+		{"an unmarked return", []string{"sends_back: true, ", ""}, "C28  " + ward + ".transitions.return_case"},
 		{"an unknown owner", []string{"owner: signer", "owner: mayor"}, "C03 role " + ward + ".steps.approve.owner"},
 		{"an unknown need", []string{"needs: [record],", "needs: [map],"}, "C03 need " + ward + ".steps.measure.needs"},
 		{"no duty", []string{", duty: Đóng dấu | Seal", ""}, "C04  " + ward + ".steps.seal.duty"},
@@ -300,15 +300,15 @@ func TestFaultsOfAStateAtAnotherOffice(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, _, faults := extract(t, c.changes...)
+			_, _, diags := extract(t, c.changes...)
 			var got []string
-			for _, f := range faults {
+			for _, f := range diags {
 				if !f.Warning {
 					got = append(got, f.Code+" "+f.Cause+" "+f.Path)
 				}
 			}
 			if strings.Join(got, "\n") != c.want {
-				t.Errorf("got %q, want %q:\n%s", got, c.want, formatFaults(faults))
+				t.Errorf("got %q, want %q:\n%s", got, c.want, formatDiagnostics(diags))
 			}
 		})
 	}

@@ -17,15 +17,15 @@ const declarations = "roles: {land: Land office, tax: Tax office}\ndocuments: {f
 func expanded(t *testing.T, top string, keys ...string) *procedure.Definition {
 	t.Helper()
 	file := append(rows("30 ngày làm việc", keys...), declarations+top...)
-	m, def, faults := Procedure("p", file, nil)
+	m, def, diags := Procedure("p", file, nil)
 	if m == nil {
-		t.Fatalf("Procedure gave no machine for:\n%s\nfaults:\n%s", file, formatFaults(faults))
+		t.Fatalf("Procedure gave no machine for:\n%s\nfaults:\n%s", file, formatDiagnostics(diags))
 	}
 	return def
 }
 
 // limitsText writes each limit with the class that its guard names.
-func limitsText(within procedure.AllowanceDef) string {
+func limitsText(within procedure.BudgetDef) string {
 	var items []string
 	for _, item := range within.Limits {
 		items = append(items, strings.TrimSpace(strings.TrimSuffix(item.When, " in classes")+" "+item.Limit.String()))
@@ -57,7 +57,7 @@ func TestRowsAtOneOfficeBecomeOneState(t *testing.T) {
 		t.Errorf("its steps are %s", got)
 	}
 
-	onward := run.Moves[0]
+	onward := run.Transitions[0]
 	if got := fmt.Sprint(onward.Event, onward.To, onward.Needs, onward.Issues); got != "s2s4[{order true}] [notice order?]" {
 		t.Errorf("its onward move is %s", got)
 	}
@@ -104,9 +104,9 @@ func TestNoReturnCrossesAWaitOrAnIssuedDocument(t *testing.T) {
 	} {
 		var returns []string
 		for _, state := range expanded(t, "", x.table...).States {
-			for _, move := range state.Moves {
-				if move.SendsBack && state.Name != signRefusalState {
-					returns = append(returns, strings.Replace(state.Name, collectState, move.Event, 1)+">"+move.To)
+			for _, transition := range state.Transitions {
+				if transition.SendsBack && state.Name != signRefusalState {
+					returns = append(returns, strings.Replace(state.Name, collectState, transition.Event, 1)+">"+transition.To)
 				}
 			}
 		}
@@ -132,7 +132,7 @@ func TestAWaitPausesTheTotalForCalendarDays(t *testing.T) {
 		}
 	}
 
-	posting, payment := def.State("s2").Moves, def.State("s3").Moves
+	posting, payment := def.State("s2").Transitions, def.State("s3").Transitions
 	if len(posting) != 1 || posting[0].After == nil || posting[0].After.Kind != procedure.TriggerExpiry {
 		t.Errorf("the posting ends by %+v", posting)
 	}
@@ -150,7 +150,7 @@ func TestAWaitPausesTheTotalForCalendarDays(t *testing.T) {
 
 func TestAnApplicantCannotBringTheDocumentThatAWaitIssues(t *testing.T) {
 	def := expanded(t, "", "owner: officer", "waits_for: applicant, issues: order", "owner: signer"+decides)
-	if by := def.State("s2").Moves[0].By; !slices.Equal(by, []string{"one_stop"}) {
+	if by := def.State("s2").Transitions[0].By; !slices.Equal(by, []string{"one_stop"}) {
 		t.Errorf("the wait is ended by %v", by)
 	}
 }
@@ -166,7 +166,7 @@ func TestEachClassHasItsOwnShares(t *testing.T) {
 
 	// The rows add up to 6 days on an island, to 6 in a remote district, and to 4 elsewhere. A city has no column.
 	for name, x := range map[string]struct {
-		got  procedure.AllowanceDef
+		got  procedure.BudgetDef
 		want string
 	}{
 		"the total":     {def.Timers[0].Within, "'island' 30 working days; 'remote' 40 working days; 30 working days"},
@@ -206,8 +206,8 @@ func TestFaultsOfOfficesWaitsAndClasses(t *testing.T) {
 		if !strings.Contains(keys, "decides") {
 			first += decides
 		}
-		_, _, faults := Procedure("p", append(rows("5 ngày", first, keys), declarations+"classes: {remote: R}\n"...), nil)
-		if got := formatFaults(faults); faults.ErrorCount() != 1 || !strings.Contains(got, want) {
+		_, _, diags := Procedure("p", append(rows("5 ngày", first, keys), declarations+"classes: {remote: R}\n"...), nil)
+		if got := formatDiagnostics(diags); diags.ErrorCount() != 1 || !strings.Contains(got, want) {
 			t.Errorf("%s: want %s, got\n%s", keys, want, got)
 		}
 	}

@@ -24,7 +24,7 @@ const CauseDecidingStep = "deciding_step"
 func (s *shortForm) checkDecidingStep(r *reader) {
 	first := s.decidingStep()
 	if first < 0 {
-		f := r.fault("C04", "steps", "decides", "true")
+		f := r.addError("C04", "steps", "decides", "true")
 		f.Cause = CauseDecidingStep
 		f.Message = i18n.T("no step decides the case; write «decides: true» in the step that approves or signs the result")
 		return
@@ -40,10 +40,10 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 		case row.state.Name == collectState:
 			// This fault has no Cause. The web editor rewords those with CauseDecidingStep as a request to choose one
 			// step, which would hide why the chosen step is refused.
-			f := r.fault("C04", path, "decides", "false")
+			f := r.addError("C04", path, "decides", "false")
 			f.Message = i18n.T("the hand-over cannot decide the case; choose the step that approves or signs the result")
 		case i > first:
-			f := r.fault("C04", path, "decides", "false")
+			f := r.addError("C04", path, "decides", "false")
 			f.Cause = CauseDecidingStep
 			f.Message = i18n.T("the step «%s» decides the case already; keep «decides: true» in one step only",
 				s.steps[first].state.Name)
@@ -83,21 +83,21 @@ func (s *shortForm) signerBefore(end int) int {
 
 // refuseAsDecided returns the move with which the deciding step refuses without a proposal. The refusal is a decision
 // like the result, so the same people are barred from it and the same clerk issues it.
-func (x *expansion) refuseAsDecided() procedure.MoveDef {
+func (x *expansion) refuseAsDecided() procedure.TransitionDef {
 	m := refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
 	if x.issuing != x.deciding {
-		m = procedure.MoveDef{Event: m.Event, Title: m.Title, Needs: needsReason, To: sealRefusalState}
+		m = procedure.TransitionDef{Event: m.Event, Title: m.Title, Needs: needsReason, To: sealRefusalState}
 	}
-	m.NotBy = x.steps[x.deciding].move.NotBy
+	m.NotBy = x.steps[x.deciding].transition.NotBy
 	return m
 }
 
 // reissue returns the move with which the hand-over sends a wrong result back to be made again.
-func (x *expansion) reissue() procedure.MoveDef {
-	move := sendBackTo(x.reissuingStep())
-	move.Event = procedure.ReissueEvent
-	move.Title = i18n.Text{VI: "Làm lại kết quả bị sai", EN: "Reissue a wrong result"}
-	return move
+func (x *expansion) reissue() procedure.TransitionDef {
+	transition := sendBackTo(x.reissuingStep())
+	transition.Event = procedure.ReissueEvent
+	transition.Title = i18n.Text{VI: "Làm lại kết quả bị sai", EN: "Reissue a wrong result"}
+	return transition
 }
 
 // reissuingStep returns the step at which a wrong result is made again: the one to which the deciding step sends a case

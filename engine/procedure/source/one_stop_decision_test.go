@@ -34,9 +34,9 @@ func earlyDocument(m *procedure.Machine, deciding, signer string) string {
 	for i := 0; i < len(queue); i++ {
 		at := queue[i]
 		state := m.State(at.state)
-		for _, move := range state.Moves {
+		for _, transition := range state.Transitions {
 			next := at
-			switch move.Event {
+			switch transition.Event {
 			case deciding:
 				next.isDecided = true
 			case "refuse", signRefusalState:
@@ -47,13 +47,13 @@ func earlyDocument(m *procedure.Machine, deciding, signer string) string {
 			case "decline": // the desk does not receive the application
 				next.isSigned = true
 			}
-			if slices.Contains(move.Issues, procedure.Result) && !next.isDecided {
+			if slices.Contains(transition.Issues, procedure.Result) && !next.isDecided {
 				return fmt.Sprintf("%s issues the result before the decision", at.state)
 			}
-			if slices.Contains(move.Issues, procedure.Refusal) && !next.isSigned {
+			if slices.Contains(transition.Issues, procedure.Refusal) && !next.isSigned {
 				return fmt.Sprintf("%s issues an unsigned refusal", at.state)
 			}
-			for _, b := range move.Branches {
+			for _, b := range transition.Branches {
 				to := next
 				to.state = b.To
 				if b.To == "" {
@@ -77,9 +77,9 @@ func earlyDocument(m *procedure.Machine, deciding, signer string) string {
 // sound compiles a table, which must have no error and no warning.
 func sound(t rapid.TB, text []byte) *procedure.Machine {
 	t.Helper()
-	m, _, faults := Procedure("p", text, nil)
-	if len(faults) > 0 {
-		t.Fatalf("procedure:\n%s\nhas faults:\n%s\nwant none", text, formatFaults(faults))
+	m, _, diags := Procedure("p", text, nil)
+	if len(diags) > 0 {
+		t.Fatalf("procedure:\n%s\nhas faults:\n%s\nwant none", text, formatDiagnostics(diags))
 	}
 	return m
 }
@@ -138,7 +138,7 @@ func TestNothingLeavesBeforeTheDecision(t *testing.T) {
 				t.Fatalf("%s\nnobody can refuse", text)
 			}
 			for i := range n {
-				if s := m.State(fmt.Sprint("s", i+1)); s != nil && (s.Move("withdraw") != nil) != (i <= decider) {
+				if s := m.State(fmt.Sprint("s", i+1)); s != nil && (s.Transition("withdraw") != nil) != (i <= decider) {
 					t.Fatalf("%s\nthe withdrawal is wrong at %s", text, s.Name)
 				}
 			}
@@ -194,16 +194,16 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 			if isTemplateName(s.Name) {
 				text += " by " + s.Owner
 			}
-			for _, move := range s.Moves {
-				text += short[move.Event]
-				if slices.Contains(move.Issues, procedure.Result) {
+			for _, transition := range s.Transitions {
+				text += short[transition.Event]
+				if slices.Contains(transition.Issues, procedure.Result) {
 					text += " result"
 				}
-				if move.Event == "send_back" {
-					text += " back:" + move.To
+				if transition.Event == "send_back" {
+					text += " back:" + transition.To
 				}
-				if move.Event == "return_case" {
-					text += " return:" + move.To
+				if transition.Event == "return_case" {
+					text += " return:" + transition.To
 				}
 			}
 			states = append(states, text)
@@ -221,8 +221,8 @@ func TestFaultsOfTheDecidingStep(t *testing.T) {
 		"steps.s2.decides: C04 the step «s1» decides":     rows("5 ngày", officer+decides, officer+decides),
 		"steps.collect.decides: C04 the hand-over cannot": append(rows("5 ngày", officer), "  collect: {owner: one_stop, duty: D, decides: true}\n"...),
 	} {
-		if _, _, faults := Procedure("p", text, nil); len(faults) != 1 || !strings.Contains(faults[0].String(), want) {
-			t.Errorf("want %s, got\n%s", want, formatFaults(faults))
+		if _, _, diags := Procedure("p", text, nil); len(diags) != 1 || !strings.Contains(diags[0].String(), want) {
+			t.Errorf("want %s, got\n%s", want, formatDiagnostics(diags))
 		}
 	}
 }

@@ -106,7 +106,7 @@ func (s *shortForm) officeFields() (names []string) {
 
 // stepNeeds reports whether a step needs a document or a field.
 func (s *shortForm) stepNeeds(name string) bool {
-	return slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.move.Needs, name) })
+	return slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.transition.Needs, name) })
 }
 
 // declareEnding declares the documents and fields of the ending that a move needs, unless the file does.
@@ -127,7 +127,7 @@ func (x *expansion) declareEnding() {
 // isNeeded reports whether the opening or a move of a state needs a document or a field.
 func (x *expansion) isNeeded(name string) bool {
 	return hasNeed(x.def.Open.Needs, name) ||
-		x.hasMove(func(m *procedure.MoveDef) bool { return hasNeed(m.Needs, name) })
+		x.hasTransition(func(m *procedure.TransitionDef) bool { return hasNeed(m.Needs, name) })
 }
 
 // isDeclared reports whether the definition has a document or a field of that name.

@@ -14,7 +14,7 @@ import (
 
 // refuse returns the move with which step i proposes a refusal. The move refuses instead if the step decides, or if
 // [shortForm.ownSigner] finds no other step. It notes a step that proposes among the proposers.
-func (x *expansion) refuse(i int) procedure.MoveDef {
+func (x *expansion) refuse(i int) procedure.TransitionDef {
 	if x.steps[i].decides {
 		return x.refuseAsDecided()
 	}
@@ -23,7 +23,7 @@ func (x *expansion) refuse(i int) procedure.MoveDef {
 	}
 
 	x.proposers = append(x.proposers, i)
-	return procedure.MoveDef{
+	return procedure.TransitionDef{
 		Event: "propose_refusal",
 		Title: i18n.Text{VI: "Trình từ chối", EN: "Propose a refusal"},
 		Needs: withOptional(needsReason, procedure.Draft),
@@ -32,9 +32,9 @@ func (x *expansion) refuse(i int) procedure.MoveDef {
 }
 
 // refusal returns a move that issues the refusal. vi and en are its title.
-func refusal(event, vi, en, to string) procedure.MoveDef {
-	move := procedure.MoveDef{Event: event, Title: i18n.Text{VI: vi, EN: en}, Needs: needsReason, To: to}
-	return decide(move, procedure.Refusal, "refused")
+func refusal(event, vi, en, to string) procedure.TransitionDef {
+	transition := procedure.TransitionDef{Event: event, Title: i18n.Text{VI: vi, EN: en}, Needs: needsReason, To: to}
+	return decide(transition, procedure.Refusal, "refused")
 }
 
 // addRefusal adds the copies of the office's own signing and sealing that a refusal goes through.
@@ -53,12 +53,12 @@ func (x *expansion) addRefusal() {
 	if isProposed {
 		sign := refusal(signRefusalState, "Ký văn bản từ chối", "Sign the refusal", collectRefusalState)
 		if hasClerk { // the clerk's move issues the refusal instead
-			sign = procedure.MoveDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
+			sign = procedure.TransitionDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
 		}
 
 		// The signer's not_by bars those who made certain moves, but a refusal is proposed by another move. To keep the
 		// duties as separate for a refusal, nobody may then sign one that they proposed.
-		if len(x.steps[signer].move.NotBy) > 0 {
+		if len(x.steps[signer].transition.NotBy) > 0 {
 			sign.NotBy = []string{"propose_refusal"}
 		}
 
@@ -74,11 +74,11 @@ func (x *expansion) addRefusal() {
 }
 
 // addRefusalState adds a state of a refusal that has the owner and the time of step i.
-func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, moves ...procedure.MoveDef) {
+func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, transitions ...procedure.TransitionDef) {
 	row := &x.steps[i]
 	within := row.state.Within
 	if row.waits() { // only a deciding step can, and signing a refusal is work
-		within = allowanceOfLimit(sla.Limit{IsRest: true})
+		within = budgetOfLimit(sla.Limit{IsRest: true})
 	}
 
 	x.def.States = append(x.def.States, procedure.StateDef{
@@ -87,25 +87,25 @@ func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, moves ..
 		Owner:          row.state.Owner,
 		Duty:           duty,
 		Within:         within,
-		Moves:          moves,
+		Transitions:    transitions,
 	})
 	x.origins["states."+name] = "steps." + row.state.Name
 }
 
 // sendRefusalBack returns the move with which the signer rejects a proposed refusal. It leads to the last of the
 // proposing steps that the case has reached, because going to a later one would skip the rows in between.
-func (x *expansion) sendRefusalBack() procedure.MoveDef {
+func (x *expansion) sendRefusalBack() procedure.TransitionDef {
 	first := x.steps[x.proposers[0]].state.Name
-	move := sendBackTo(first)
+	transition := sendBackTo(first)
 	if len(x.proposers) == 1 {
-		return move
+		return transition
 	}
 
-	move.To = ""
+	transition.To = ""
 	for _, i := range slices.Backward(x.proposers[1:]) {
 		name := x.steps[i].state.Name
-		move.Choose = append(move.Choose, procedure.BranchDef{When: "visits." + name + " > 0", To: name})
+		transition.Choose = append(transition.Choose, procedure.BranchDef{When: "visits." + name + " > 0", To: name})
 	}
-	move.Choose = append(move.Choose, procedure.BranchDef{To: first})
-	return move
+	transition.Choose = append(transition.Choose, procedure.BranchDef{To: first})
+	return transition
 }

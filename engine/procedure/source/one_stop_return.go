@@ -13,22 +13,22 @@ import (
 // This file is the part of [oneStop] that returns a case to an earlier step.
 
 // sendBack returns the move with which step i returns a case, if it has one.
-func (x *expansion) sendBack(i int) []procedure.MoveDef {
+func (x *expansion) sendBack(i int) []procedure.TransitionDef {
 	to := x.returnOf(i)
 	if to == "" {
 		return nil
 	}
 
-	move := sendBackTo(to)
+	transition := sendBackTo(to)
 	if x.steps[i].isAtOffice() {
-		move.Event = "return_case"
-		move.Title = i18n.Text{VI: "Trả lại hồ sơ", EN: "Return the case"}
+		transition.Event = "return_case"
+		transition.Title = i18n.Text{VI: "Trả lại hồ sơ", EN: "Return the case"}
 	}
-	return []procedure.MoveDef{move}
+	return []procedure.TransitionDef{transition}
 }
 
-func sendBackTo(state string) procedure.MoveDef {
-	return procedure.MoveDef{
+func sendBackTo(state string) procedure.TransitionDef {
+	return procedure.TransitionDef{
 		Event:     "send_back",
 		Title:     i18n.Text{VI: "Trả lại để sửa", EN: "Send back"},
 		Needs:     needsReason,

@@ -117,7 +117,7 @@ func (s *shortForm) beginRun(row step) step {
 	run.state.Owner = deskRole
 	run.state.Title = i18n.Pairf("Chờ trả lời của %s", "Waiting for %s", office)
 	run.state.Duty = i18n.Pairf("Ghi nhận trả lời của %s", "Record the answer of %s", office)
-	run.move.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
+	run.transition.Title = i18n.Text{VI: "Ghi nhận kết quả", EN: "Record the result"}
 	s.addRequestStep(&run, row)
 	return run
 }
@@ -132,8 +132,8 @@ func (s *shortForm) joinRow(run *step, row step) {
 	}
 	run.times = times
 
-	run.move.Needs = procedure.MergeNeeds(run.move.Needs, row.move.Needs)
-	run.move.NotBy = appendNew(run.move.NotBy, row.move.NotBy)
+	run.transition.Needs = procedure.MergeNeeds(run.transition.Needs, row.transition.Needs)
+	run.transition.NotBy = appendNew(run.transition.NotBy, row.transition.NotBy)
 	run.issues = appendNew(run.issues, row.issues)
 	run.decides = run.decides || row.decides
 	// A return within the run is the request's own affair.
@@ -159,8 +159,8 @@ func (s *shortForm) addRequestStep(run *step, row step) {
 		Title:   row.state.Title,
 		Owner:   row.state.Owner,
 		Duty:    row.state.Duty,
-		Within:  s.allowanceOf(published),
-		Needs:   row.move.Needs,
+		Within:  s.budgetOf(published),
+		Needs:   row.transition.Needs,
 		Decides: row.decides,
 	})
 	// A fault in this step of the expansion is to be shown at the row in the file.

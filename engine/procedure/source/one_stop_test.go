@@ -36,8 +36,8 @@ func TestEveryOrderOfRanksExpands(t *testing.T) {
 			decided[i] += decides
 			issuing := 0
 			for _, s := range sound(t, rows("9 ngày", decided...)).States {
-				for _, mv := range s.Moves {
-					issuing += int(oneIf(slices.Contains(mv.Issues, procedure.Result)))
+				for _, trans := range s.Transitions {
+					issuing += int(oneIf(slices.Contains(trans.Issues, procedure.Result)))
 				}
 			}
 			if issuing != 1 {
@@ -54,12 +54,12 @@ func TestEveryOrderOfRanksExpands(t *testing.T) {
 func TestSendingBackFollowsRank(t *testing.T) {
 	table := []string{"owner: economy, within: 3 ngày", "owner: head, within: 1 ngày", "owner: signer, within: 1 ngày" + decides}
 	const ownRole = "roles: {economy: Chuyên viên Phòng Kinh tế}\n"
-	m, _, faults := Procedure("p", append(rows("5 ngày", table...), ownRole...), nil)
-	if len(faults) > 0 {
-		t.Fatalf("faults of the procedure:\n%s\nwant none", formatFaults(faults))
+	m, _, diags := Procedure("p", append(rows("5 ngày", table...), ownRole...), nil)
+	if len(diags) > 0 {
+		t.Fatalf("faults of the procedure:\n%s\nwant none", formatDiagnostics(diags))
 	}
 	for _, state := range []string{"s2", "s3", signRefusalState} {
-		if back := m.State(state).Move("send_back"); back == nil || back.Branches[0].To != "s1" {
+		if back := m.State(state).Transition("send_back"); back == nil || back.Branches[0].To != "s1" {
 			t.Errorf("%s does not send back to the examining step", state)
 		}
 	}
@@ -67,11 +67,11 @@ func TestSendingBackFollowsRank(t *testing.T) {
 
 // A leader who only assigns the work does not decide the case.
 func TestTheResultIsIssuedAfterTheExamination(t *testing.T) {
-	m, _, faults := Procedure("p", rows("5 ngày", "owner: signer", "owner: officer", "owner: head"+decides), nil)
-	if len(faults) > 0 {
-		t.Fatalf("faults of the procedure:\n%s\nwant none", formatFaults(faults))
+	m, _, diags := Procedure("p", rows("5 ngày", "owner: signer", "owner: officer", "owner: head"+decides), nil)
+	if len(diags) > 0 {
+		t.Fatalf("faults of the procedure:\n%s\nwant none", formatDiagnostics(diags))
 	}
-	if !slices.Contains(m.State("s3").Move("s3").Issues, procedure.Result) || m.State("s2").Move("request_supplement") == nil {
+	if !slices.Contains(m.State("s3").Transition("s3").Issues, procedure.Result) || m.State("s2").Transition("request_supplement") == nil {
 		t.Error("the head does not sign what the officer has examined")
 	}
 }
@@ -81,11 +81,11 @@ func TestARefusalThatIsSentBackSkipsNoRow(t *testing.T) {
 		"s3 if visits.s3 > 0, s1": {"owner: officer", "owner: officer@thue, waits_for: agency", "owner: officer", "owner: signer" + decides},
 		"s1":                      {"owner: one_stop", "owner: signer" + decides},
 	} {
-		m, d, faults := Procedure("p", rows("5 ngày", table...), nil)
-		if len(faults) > 0 || m.State(signRefusalState).Move("send_back") == nil {
-			t.Fatalf("%q: the signer must sign\n%s", table, formatFaults(faults))
+		m, d, diags := Procedure("p", rows("5 ngày", table...), nil)
+		if len(diags) > 0 || m.State(signRefusalState).Transition("send_back") == nil {
+			t.Fatalf("%q: the signer must sign\n%s", table, formatDiagnostics(diags))
 		}
-		back := d.State(signRefusalState).Moves[1]
+		back := d.State(signRefusalState).Transitions[1]
 		got := back.To
 		for _, b := range back.Choose {
 			if got += b.To; b.When != "" {
@@ -109,8 +109,8 @@ func TestFaultsOfARow(t *testing.T) {
 		"owner: officer, within: Trong giờ hành chính":   "C07",
 		"owner: officer, within: 1 ngày, not_by: absent": "C03",
 	} {
-		if _, _, faults := Procedure("p", rows("5 ngày", keys+decides), nil); len(faults) == 0 || faults[0].Code != want {
-			t.Errorf("%s: want %s, got\n%s", keys, want, formatFaults(faults))
+		if _, _, diags := Procedure("p", rows("5 ngày", keys+decides), nil); len(diags) == 0 || diags[0].Code != want {
+			t.Errorf("%s: want %s, got\n%s", keys, want, formatDiagnostics(diags))
 		}
 	}
 }
@@ -121,10 +121,10 @@ func TestAShareNeedsItsTotal(t *testing.T) {
 	for old, wrong := range map[string]string{
 		"8 of 8 working hours": "9 of 8 working hours",
 		"8 of 8 working":       "8 of 8",
-		"clocks:\n":            "clocks:\n  other: {title: T, basis: [X], within: 9 days, stops: [supplement, collect, collect_refusal]}\n",
+		"timers:\n":            "timers:\n  other: {title: T, basis: [X], within: 9 days, stops: [supplement, collect, collect_refusal]}\n",
 	} {
-		if _, _, faults := Procedure("p", []byte(strings.Replace(long, old, wrong, 1)), nil); len(faults) != 1 || faults[0].Path != "states.s1.within" {
-			t.Errorf("faults with %q:\n%s\nwant one, at states.s1.within", wrong, formatFaults(faults))
+		if _, _, diags := Procedure("p", []byte(strings.Replace(long, old, wrong, 1)), nil); len(diags) != 1 || diags[0].Path != "states.s1.within" {
+			t.Errorf("faults with %q:\n%s\nwant one, at states.s1.within", wrong, formatDiagnostics(diags))
 		}
 	}
 }

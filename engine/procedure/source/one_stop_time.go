@@ -24,7 +24,7 @@ func (t timesByClass) hasClass() bool {
 }
 
 // in returns the time that applies in a class.
-func (t timesByClass) in(class string) procedure.AllowanceDef {
+func (t timesByClass) in(class string) procedure.BudgetDef {
 	if t.has(class) {
 		return t[class]
 	}
@@ -44,8 +44,8 @@ func (s *shortForm) columns() []string {
 	return append(columns, anyClass)
 }
 
-// allowanceOf returns the times as one list of limits, in which the first column that applies to a case wins.
-func (s *shortForm) allowanceOf(times timesByClass) procedure.AllowanceDef {
+// budgetOf returns the times as one list of limits, in which the first column that applies to a case wins.
+func (s *shortForm) budgetOf(times timesByClass) procedure.BudgetDef {
 	usual := times[anyClass]
 	// A list of limits must end with one for all other districts. There is none if the step has no time, gives a
 	// reason, or has an "as NAME" that shareTotal has left.
@@ -71,7 +71,7 @@ func (s *shortForm) allowanceOf(times timesByClass) procedure.AllowanceDef {
 			limits = append(limits, procedure.LimitDef{When: guard, Limit: item.Limit})
 		}
 	}
-	return procedure.AllowanceDef{Limits: append(limits, usual.Limits...)}
+	return procedure.BudgetDef{Limits: append(limits, usual.Limits...)}
 }
 
 // countRowTimes applies [shortForm.shareTotal] to each column. It ends with [anyClass], because the other columns read
@@ -121,9 +121,9 @@ func (s *shortForm) shareTotal(class string) {
 		case minutes[timeOf] > 0:
 			// The division must not leave a row with no time at all.
 			share := calendar.Limit{N: max(minutes[timeOf]/sharers[timeOf], 1), Unit: calendar.WorkingMinute}
-			row.times[class] = allowanceOfLimit(sla.Limit{Limit: share, Of: sum})
+			row.times[class] = budgetOfLimit(sla.Limit{Limit: share, Of: sum})
 		case timeOf == legalTimer || !isStated:
-			row.times[class] = allowanceOfLimit(sla.Limit{IsRest: true})
+			row.times[class] = budgetOfLimit(sla.Limit{IsRest: true})
 		default:
 			// Any other time stays as it is written, such as the length of a wait, which must not shrink, a reason, or
 			// a list of guarded limits. An "as" with an unknown name is left for the compiler to report.
@@ -133,7 +133,7 @@ func (s *shortForm) shareTotal(class string) {
 
 // waitMinutes returns the office minutes that a counted wait adds to the sum of the rows. Under a total in working
 // time, five of seven calendar days count, because the total does not run at weekends.
-func waitMinutes(wait, total procedure.AllowanceDef) int64 {
+func waitMinutes(wait, total procedure.BudgetDef) int64 {
 	if isWorkingTime(total) && !isWorkingTime(wait) {
 		return rowMinutes(wait) * 5 / 7
 	}
@@ -141,7 +141,7 @@ func waitMinutes(wait, total procedure.AllowanceDef) int64 {
 }
 
 // addTimes returns the time of two rows together. A row whose time is not a single amount adds none.
-func addTimes(a, b procedure.AllowanceDef) procedure.AllowanceDef {
+func addTimes(a, b procedure.BudgetDef) procedure.BudgetDef {
 	minutesA := rowMinutes(a)
 	minutesB := rowMinutes(b)
 	if minutesB == 0 {
@@ -158,11 +158,11 @@ func addTimes(a, b procedure.AllowanceDef) procedure.AllowanceDef {
 		return procedure.Within(minutesA+minutesB, calendar.WorkingMinute)
 	}
 	sum.N += next.N
-	return allowanceOfLimit(sum)
+	return budgetOfLimit(sum)
 }
 
 // rowMinutes returns the office minutes of a row. It is 0 unless the row has one limit that is an amount of time.
-func rowMinutes(a procedure.AllowanceDef) int64 {
+func rowMinutes(a procedure.BudgetDef) int64 {
 	if len(a.Limits) != 1 {
 		return 0
 	}

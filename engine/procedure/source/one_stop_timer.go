@@ -21,7 +21,7 @@ func (x *expansion) addTimer() {
 		Name:   legalTimer,
 		Title:  i18n.Text{VI: "Thời hạn giải quyết", EN: "Time limit to resolve"},
 		Basis:  x.def.Legal.Basis,
-		Within: x.allowanceOf(x.total),
+		Within: x.budgetOf(x.total),
 		WarnAt: x.warnAt,
 	}
 	if timer.WarnAt == nil { // the file gives no warning under warn_at

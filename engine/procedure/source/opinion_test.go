@@ -12,9 +12,9 @@ const stallFile = "../../../procedures/testdata/opinion/market-stall.yaml"
 // unreadable. Never update it; give the new template a new number.
 func TestTheTemplateOfAnOpinionNeverChanges(t *testing.T) {
 	b := readFile(t, stallFile)
-	m, d, faults := Procedure(stallFile, b, nil)
-	if len(faults) > 0 { // a warning about a derived procedure would be among them
-		t.Fatalf("faults of %s:\n%s\nwant none", stallFile, formatFaults(faults))
+	m, d, diags := Procedure(stallFile, b, nil)
+	if len(diags) > 0 { // a warning about a derived procedure would be among them
+		t.Fatalf("faults of %s:\n%s\nwant none", stallFile, formatDiagnostics(diags))
 	}
 	got := fmt.Sprintf("# rules_hash %s\n# texts_hash %s\n", m.RulesHash, m.TextsHash)
 	for _, child := range m.State("consult").Opens {
@@ -26,9 +26,9 @@ func TestTheTemplateOfAnOpinionNeverChanges(t *testing.T) {
 	}
 	golden(t, strings.TrimSuffix(stallFile, ".yaml")+".long", got)
 
-	again, _, faults := Procedure(stallFile, Format(d), nil)
+	again, _, diags := Procedure(stallFile, Format(d), nil)
 	if again == nil || again.RulesHash != m.RulesHash {
-		t.Errorf("the formatted file is another procedure:\n%s%s", formatFaults(faults), Format(d))
+		t.Errorf("the formatted file is another procedure:\n%s%s", formatDiagnostics(diags), Format(d))
 	}
 	_, schema := readSchema(t, "procedure.schema.json")
 	if err := validate(t, schema, stallFile, b); err != nil {
@@ -50,7 +50,7 @@ func TestFaultsOfAnOpinion(t *testing.T) {
     waits_for: child
     within: 2 months
     opens: {main_road: ` + declaration + `}
-    moves: {answered: {after: all children, to: granted}}
+    transitions: {answered: {after: all children, to: granted}}
 `}
 	}
 	for _, c := range []struct {
@@ -72,7 +72,7 @@ func TestFaultsOfAnOpinion(t *testing.T) {
 		{"silence that objects", [2]string{"1 month}", "1 month, silence: objects}"}, "C04  " + path + ".silence"},
 		{"passing the answer", [2]string{"1 month}", "1 month, with: {opinion: application}}"}, "C10 reserved " + path + ".with.opinion"},
 		{"passing nothing", [2]string{"1 month}", "1 month, with: {urgent: true}}"}, "C03 need " + path + ".with.urgent"},
-		{"an end that it lacks", [2]string{"fire.state == 'objected'", "main_road.state == 'silent'"}, "C22  states.consult.moves.answered.choose.1.when"},
+		{"an end that it lacks", [2]string{"fire.state == 'objected'", "main_road.state == 'silent'"}, "C22  states.consult.transitions.answered.choose.1.when"},
 		{"a written procedure with a derived name", [2]string{"procedure: market-stall", "procedure: market--stall"}, "C10 derived procedure"},
 		{"a written child with a derived name", [2]string{road, "{procedure: road--survey}"}, "C34 missing " + path},
 		{"asked again alike", askedAgain("{at: head@roads, within: 1 month, when: data.goods == 'food'}"), ""},
@@ -83,15 +83,15 @@ func TestFaultsOfAnOpinion(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			text := strings.Replace(string(readFile(t, stallFile)), c.change[0], c.change[1], 1)
 			children := map[string][]byte{"survey": []byte(survey), "road--survey": []byte(strings.Replace(survey, "survey", "road--survey", 1))}
-			_, _, faults := Procedure(stallFile, []byte(text), lookupIn(children))
+			_, _, diags := Procedure(stallFile, []byte(text), lookupIn(children))
 			var got []string
-			for _, f := range faults {
+			for _, f := range diags {
 				if !f.Warning {
 					got = append(got, f.Code+" "+f.Cause+" "+f.Path)
 				}
 			}
 			if strings.Join(got, "\n") != c.want {
-				t.Errorf("got %q, want %q:\n%s", got, c.want, formatFaults(faults))
+				t.Errorf("got %q, want %q:\n%s", got, c.want, formatDiagnostics(diags))
 			}
 		})
 	}
@@ -106,6 +106,6 @@ confidential: true
 roles: {surveyor: Surveyor}
 open: {title: Ask, by: parent, to: work}
 states:
-  work: {owner: surveyor, duty: Survey, within: 1 day, moves: {finish: {title: Finish, to: done}}}
+  work: {owner: surveyor, duty: Survey, within: 1 day, transitions: {finish: {title: Finish, to: done}}}
   done: {title: Done, outcome: done}
 `

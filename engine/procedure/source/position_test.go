@@ -61,9 +61,9 @@ func TestEveryPathStandsWhereItsPositionSays(t *testing.T) {
 	for name, b := range shipped(t) {
 		t.Run(name, func(t *testing.T) {
 			for _, text := range []string{string(b), strings.ReplaceAll(string(b), "\n", "\r\n")} {
-				_, at, faults := Parse(name, []byte(text))
+				_, at, diags := Parse(name, []byte(text))
 				if len(at) < 20 {
-					t.Fatalf("%d positions, %v", len(at), faults)
+					t.Fatalf("%d positions, %v", len(at), diags)
 				}
 				checkPositions(t, []byte(text), at)
 			}
@@ -72,9 +72,9 @@ func TestEveryPathStandsWhereItsPositionSays(t *testing.T) {
 	t.Run("layouts that move columns", func(t *testing.T) {
 		text := "# lời đầu\n\n\"title\": 'Một | One' # sau\nlegal:\n\n  # trong\n  basis:\n  - một\n  -   \"hai,\n      ba\"\n  -\n    bốn\n" +
 			"  'source': nhiều dòng\n    lời thường\n  unverified: [ \"đ\\u0111\", c ,\n    d]\nfee: >-\n  gấp\n  lại\ncode: |\n   nguyên\n\n   văn\nstates: {\n  a: {outcome: done,\n  title: x}, \"b\":\n   {owner: [x]}}\n"
-		_, at, faults := Parse("layout", []byte(text))
+		_, at, diags := Parse("layout", []byte(text))
 		if at["states.b.owner.1"] == (Position{}) {
-			t.Fatalf("not read: %v %v", at, faults)
+			t.Fatalf("not read: %v %v", at, diags)
 		}
 		checkPositions(t, []byte(text), at)
 	})

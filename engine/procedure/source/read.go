@@ -106,14 +106,14 @@ func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node
 // already reported.
 func (r *reader) reportCommaSplit(p pair, base *node, at string) {
 	if !base.reported {
-		r.fault("C01", at, excerpt(p.key.text)).Hint = hintComma
+		r.addError("C01", at, excerpt(p.key.text)).Hint = hintComma
 	}
 }
 
 // expected reports a value that is not of the kind that want describes (C04).
 func (r *reader) expected(n *node, path, want string) {
 	if n.kind != invalidNode {
-		r.fault("C04", path, excerpt(cmp.Or(n.text, lastKey(path), "YAML")), want)
+		r.addError("C04", path, excerpt(cmp.Or(n.text, lastKey(path), "YAML")), want)
 	}
 }
 
@@ -131,7 +131,7 @@ func (r *reader) text(n *node, path string) i18n.Text {
 	}
 
 	n.reported = true
-	r.fault("C05", path).Hint = r.textHint(n)
+	r.addError("C05", path).Hint = r.textHint(n)
 	return i18n.Text{}
 }
 
@@ -153,7 +153,7 @@ func (r *reader) str(n *node, path, want string) string {
 	case textNode:
 		return n.text
 	case intNode, boolNode: // a string only if it is quoted
-		r.fault("C38", path).Hint = hintQuote(n.text)
+		r.addError("C38", path).Hint = hintQuote(n.text)
 		return n.text
 	case invalidNode:
 		if n.plain { // a best guess, to avoid follow-up faults
@@ -169,7 +169,7 @@ func (r *reader) str(n *node, path, want string) string {
 func (r *reader) name(n *node, path string) string {
 	s := r.str(n, path, wantWord)
 	if utf8.RuneCountInString(s) > maxName {
-		r.fault("C04", path, excerpt(s), wantName)
+		r.addError("C04", path, excerpt(s), wantName)
 		return ""
 	}
 	return s
@@ -188,7 +188,7 @@ func (r *reader) names(n *node, path string) (list []string) {
 		// of one pair without braces of its own, and the hint tells the author to quote the item.
 		isSplitByColon := item.kind == mapNode && !item.flow && len(item.pairs) == 1
 		if isSplitByColon {
-			r.fault("C04", at, excerpt(item.pairs[0].key.text), wantWord).Hint = hintColon
+			r.addError("C04", at, excerpt(item.pairs[0].key.text), wantWord).Hint = hintColon
 			return
 		}
 
@@ -215,7 +215,7 @@ func (r *reader) strings(n *node, path string) []string {
 			// In [ ], YAML has already split the item at its comma, so only the wording of the second part shows it.
 			wasSplitOff := len(list) > 0 && n.flow && startsProvision(s)
 			if wasSplitOff || strings.Contains(s, ", ") {
-				r.fault("C38", at).Hint = hintItem
+				r.addError("C38", at).Hint = hintItem
 			}
 		}
 
@@ -255,7 +255,7 @@ func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
 // positiveInt reads a whole number of at least 1. It reports anything else, and returns 0 for it.
 func (r *reader) positiveInt(n *node, path string) int {
 	if n.kind == textNode && isDecimal(n.text) {
-		r.fault("C04", path, excerpt(n.text), wantNumber).Hint = hintUnquote
+		r.addError("C04", path, excerpt(n.text), wantNumber).Hint = hintUnquote
 		return 0
 	}
 
@@ -275,7 +275,7 @@ func (r *reader) boolean(n *node, path string) bool {
 
 	isQuotedBool := n.kind == textNode && (n.text == "true" || n.text == "false")
 	if isQuotedBool {
-		r.fault("C04", path, n.text, wantBool).Hint = hintBool
+		r.addError("C04", path, n.text, wantBool).Hint = hintBool
 	} else {
 		r.expected(n, path, wantBool)
 	}
@@ -303,7 +303,7 @@ func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshale
 	}
 
 	if err := v.UnmarshalText([]byte(s)); err != nil {
-		r.fault("C04", path, excerpt(s), want)
+		r.addError("C04", path, excerpt(s), want)
 		return false
 	}
 	return true
@@ -322,13 +322,13 @@ var validID = regexp.MustCompile(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$`)
 
 func (r *reader) checkID(s, path string) {
 	if len(s) > maxName || !validID.MatchString(s) {
-		r.fault("C04", path, excerpt(s), wantID)
+		r.addError("C04", path, excerpt(s), wantID)
 	}
 }
 
-// hasFault reports whether there is a fault at parent, at path or below path.
-func (r *reader) hasFault(parent, path string) bool {
-	return slices.ContainsFunc(r.faults, func(f Fault) bool {
+// hasDiagnostic reports whether there is a fault at parent, at path or below path.
+func (r *reader) hasDiagnostic(parent, path string) bool {
+	return slices.ContainsFunc(r.diagnostics, func(f Diagnostic) bool {
 		return f.Path == path || f.Path == parent || strings.HasPrefix(f.Path, path+".")
 	})
 }
@@ -338,11 +338,11 @@ type Kind string
 
 // The kinds of files, each named after the key that declares it.
 const (
-	KindProcedure Kind = "procedure"
-	KindDistrict  Kind = "district"
-	KindCalendar  Kind = "calendar"
-	KindFramework Kind = "framework"
-	KindMapping   Kind = "mapping"
+	KindProcedure    Kind = "procedure"
+	KindDistrict     Kind = "district"
+	KindCalendar     Kind = "calendar"
+	KindIndicatorSet Kind = "framework"
+	KindMapping      Kind = "mapping"
 )
 
 // KindOf returns the kind of a file without parsing it, so it also works for an invalid file. A
@@ -351,7 +351,7 @@ func KindOf(b []byte) Kind {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
 
 	// The order matters: districts and mappings also have a key calendar.
-	for _, kind := range []Kind{KindDistrict, KindMapping, KindFramework, KindCalendar} {
+	for _, kind := range []Kind{KindDistrict, KindMapping, KindIndicatorSet, KindCalendar} {
 		keyAtMargin := []byte("\n" + kind + ":")
 		if bytes.HasPrefix(b, keyAtMargin[1:]) || bytes.Contains(b, keyAtMargin) {
 			return kind

@@ -35,7 +35,7 @@ func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
 		"At the top of any file": header, "At the top of a long file": sections[0].mapping[len(header):],
 		"At the top of a short file": shortSections[0].mapping[len(header):], "In a step": shortSections[1].mapping,
 		"In legal": sections[1].mapping, "In a document": sections[2].mapping, "In a field": sections[3].mapping,
-		"In a timer": sections[4].mapping, "In a state": sections[5].mapping, "In a move": sections[7].mapping,
+		"In a timer": sections[4].mapping, "In a state": sections[5].mapping, "In a transition": sections[7].mapping,
 		"In a branch": sections[8].mapping, "In a child": sections[9].mapping, "In loop_policy": sections[10].mapping,
 		"In a step at another office": sections[11].mapping,
 	} {
@@ -69,10 +69,10 @@ func TestTheExamplesOfTheReferenceHold(t *testing.T) {
 			}
 			text = strings.Replace(text, c[1], c[2], 1)
 		}
-		_, _, faults := Lint(code, []byte(text), lookup)
+		_, _, diags := Lint(code, []byte(text), lookup)
 		isWarning := strings.HasPrefix(item[3:], ", a warning:")
-		if !slices.ContainsFunc(faults, func(f Fault) bool { return f.Code == code && f.Warning == isWarning }) {
-			t.Errorf("%s\ngives:\n%s", item, formatFaults(faults))
+		if !slices.ContainsFunc(diags, func(f Diagnostic) bool { return f.Code == code && f.Warning == isWarning }) {
+			t.Errorf("%s\ngives:\n%s", item, formatDiagnostics(diags))
 		}
 	}
 }

@@ -66,7 +66,7 @@ func validate(t *testing.T, s *jsonschema.Schema, file string, b []byte) error {
 	t.Helper()
 	r, root := parseYAML(file, b)
 	if root == nil {
-		t.Fatalf("parseYAML(%s) gave no document: %v", file, r.faults)
+		t.Fatalf("parseYAML(%s) gave no document: %v", file, r.diagnostics)
 	}
 	return s.Validate(plain(root))
 }
@@ -78,20 +78,20 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 	limit := guardedLimitKeys(&procedure.LimitDef{})
 	known := map[string]map[string]mapping{
 		"procedure.schema.json": {
-			"":               slices.Concat(sections[0].mapping, shortSections[0].mapping),
-			"step":           shortSections[1].mapping,
-			"legal":          sections[1].mapping,
-			"document":       sections[2].mapping,
-			"field":          sections[3].mapping,
-			"clock":          sections[4].mapping,
-			"state":          sections[5].mapping,
-			"move":           sections[6].mapping,
-			"everywhereMove": sections[7].mapping,
-			"branch":         sections[8].mapping,
-			"child":          sections[9].mapping,
-			"policy":         sections[10].mapping,
-			"officeStep":     sections[11].mapping,
-			"guardedLimit":   limit,
+			"":                     slices.Concat(sections[0].mapping, shortSections[0].mapping),
+			"step":                 shortSections[1].mapping,
+			"legal":                sections[1].mapping,
+			"document":             sections[2].mapping,
+			"field":                sections[3].mapping,
+			"timer":                sections[4].mapping,
+			"state":                sections[5].mapping,
+			"transition":           sections[6].mapping,
+			"everywhereTransition": sections[7].mapping,
+			"branch":               sections[8].mapping,
+			"child":                sections[9].mapping,
+			"policy":               sections[10].mapping,
+			"officeStep":           sections[11].mapping,
+			"guardedLimit":         limit,
 		},
 		"district.schema.json": {
 			"":          districtKeys(&organisation.File{}),
@@ -104,7 +104,7 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 			"workedDay": workedDayKeys(&calendar.WorkedDay{}),
 		},
 		"indicators.schema.json": {
-			"":              frameworkKeys(&indicator.Data{}),
+			"":              indicatorSetKeys(&indicator.Data{}),
 			"manifestation": manifestationKeys(&indicator.Manifestation{}, ""),
 			"indicator":     indicatorKeys(&indicator.Indicator{}, ""),
 		},

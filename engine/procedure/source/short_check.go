@@ -14,13 +14,13 @@ const maxSteps = 56
 // check reports what would make the expansion meaningless. Compile checks everything else.
 func (s *shortForm) check(r *reader) {
 	if len(s.total[anyClass].Limits) == 0 {
-		r.fault("C04", "within", "within", wantLimit)
+		r.addError("C04", "within", "within", wantLimit)
 	}
 	s.checkClasses(r, s.total, "within_in")
 
 	isCounted := func(row step) bool { return !row.pauses && row.state.Name != collectState }
 	if len(s.steps) > maxSteps || !slices.ContainsFunc(s.steps, isCounted) {
-		r.fault("C04", "steps", "steps", i18n.T("1 to 56 steps, at least one of them with counted time").String())
+		r.addError("C04", "steps", "steps", i18n.T("1 to 56 steps, at least one of them with counted time").String())
 	}
 
 	s.checkDecidingStep(r)
@@ -39,7 +39,7 @@ func (s *shortForm) checkClasses(r *reader, times timesByClass, path string) {
 
 	for _, class := range slices.Sorted(maps.Keys(times)) {
 		if class != anyClass && !slices.Contains(declared, class) {
-			r.fault("C03 class", path+"."+class, excerpt(class)).Hint = didYouMean(class, declared)
+			r.addError("C03 class", path+"."+class, excerpt(class)).Hint = didYouMean(class, declared)
 		}
 	}
 }
@@ -62,14 +62,14 @@ func (s *shortForm) checkStepNames(r *reader) {
 		// stopped there.
 		switch {
 		case isHandOver && (hasTime || hasWork):
-			r.fault("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
+			r.addError("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
 		case !isHandOver && isTemplateName(name):
-			r.fault("C10 reserved", path)
+			r.addError("C10 reserved", path)
 		}
 
 		if row.backTo != "" && !slices.Contains(earlier, row.backTo) {
-			fault := r.fault("C04", path+".back_to", row.backTo, i18n.T("the name of an earlier step").String())
-			fault.Hint = didYouMean(row.backTo, earlier)
+			diag := r.addError("C04", path+".back_to", row.backTo, i18n.T("the name of an earlier step").String())
+			diag.Hint = didYouMean(row.backTo, earlier)
 		}
 		earlier = append(earlier, name)
 	}
@@ -80,7 +80,7 @@ func (s *shortForm) checkStepNames(r *reader) {
 func (s *shortForm) checkStep(r *reader, row *step) {
 	path := "steps." + row.state.Name
 	if row.state.Owner == "" { // a wait and a step at another office have got their default
-		r.fault("C04", path+".owner", "owner", wantKey)
+		r.addError("C04", path+".owner", "owner", wantKey)
 	}
 
 	// A list of limits by class must end with a limit for all other districts. A working step without one gets the rest
@@ -89,13 +89,13 @@ func (s *shortForm) checkStep(r *reader, row *step) {
 	within := row.times[anyClass]
 	lacksLimit := len(within.Limits) == 0 && (row.pauses || row.isWait() || !within.Reason.IsZero())
 	if lacksLimit && row.times.hasClass() {
-		r.fault("C04", path+".within", "within", wantLimit)
+		r.addError("C04", path+".within", "within", wantLimit)
 	}
 
 	for _, name := range row.issues {
 		isNamed := func(d procedure.Document) bool { return d.Name == name }
 		if !slices.ContainsFunc(s.def.Documents, isNamed) {
-			r.fault("C03", path+".issues", excerpt(name))
+			r.addError("C03", path+".issues", excerpt(name))
 		}
 	}
 
@@ -108,7 +108,7 @@ func (s *shortForm) checkStep(r *reader, row *step) {
 // checkWait reports the keys that the wait at path cannot have, and a wait for a date that could never end.
 func checkWait(r *reader, row *step, path string) {
 	forbid := func(key string, message i18n.Text) {
-		r.fault("C04", path+"."+key, key, wantKey).Message = message
+		r.addError("C04", path+"."+key, key, wantKey).Message = message
 	}
 
 	if row.isAtOffice() {
@@ -131,7 +131,7 @@ func checkWait(r *reader, row *step, path string) {
 	switch {
 	case len(row.issues) > 0: // first, because an issued document is among the needs too
 		forbid("issues", endsByItself)
-	case len(row.move.Needs) > 0:
+	case len(row.transition.Needs) > 0:
 		forbid("needs", endsByItself)
 	}
 }

@@ -37,7 +37,7 @@ func (s *shortForm) stepDecoder(row *step, name string) decoder {
 		}
 
 		// The step that issues a document accepts its file, which also keeps it out of the opening's default needs.
-		row.move.Needs = withOptional(row.move.Needs, row.issues...)
+		row.transition.Needs = withOptional(row.transition.Needs, row.issues...)
 	})
 }
 
@@ -82,10 +82,10 @@ func (s *shortForm) stepKeys(row *step, name string) mapping {
 				row.pauses = true
 			}
 		})),
-		key("event", word(&row.move.Event)),
-		key("needs", with(&row.move.Needs, (*reader).needs)),
+		key("event", word(&row.transition.Event)),
+		key("needs", with(&row.transition.Needs, (*reader).needs)),
 		key("issues", decodeFunc(func(r *reader, n *node, path string) { row.issues = []string{r.name(n, path)} })),
-		key("not_by", words(&row.move.NotBy)),
+		key("not_by", words(&row.transition.NotBy)),
 		key("back_to", word(&row.backTo)),
 		key("written", text(&row.written)),
 		key("decides", boolean(&row.decides)),
@@ -93,12 +93,12 @@ func (s *shortForm) stepKeys(row *step, name string) mapping {
 }
 
 // set records the time that an entry of within_in, at path, gives a class. A reason in place of a limit is reported.
-func (t timesByClass) set(r *reader, class, path string, time procedure.AllowanceDef) {
+func (t timesByClass) set(r *reader, class, path string, time procedure.BudgetDef) {
 	switch {
 	case class == anyClass: // an empty key must not replace the value of within
-		r.fault("C04", path, "within_in", wantWord)
+		r.addError("C04", path, "within_in", wantWord)
 	case !time.Reason.IsZero():
-		r.fault("C04", path, excerpt(time.Reason.VI), wantLimit)
+		r.addError("C04", path, excerpt(time.Reason.VI), wantLimit)
 	default:
 		t[class] = time
 	}
@@ -110,13 +110,13 @@ func (t timesByClass) set(r *reader, class, path string, time procedure.Allowanc
 // (days) under a total in working time, except in a wait, whose days are calendar days.
 //
 //i18n:keep vocabulary
-func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) procedure.AllowanceDef {
+func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) procedure.BudgetDef {
 	_, unit, _ := strings.Cut(strings.ToLower(n.text), " ")
 	meansWorkingDays := unit == "ngày" && isWorkingTime(s.total[anyClass]) && !row.isWait()
 	if unit == "giờ" || unit == "phút" || meansWorkingDays {
 		n = inWorkingTime(n)
 	}
-	time := r.allowance(n, path, want)
+	time := r.budget(n, path, want)
 
 	// The hours of a row are office hours in any language.
 	isInMinutes := len(time.Limits) == 1 && time.Limits[0].Limit.Unit == calendar.Minute
@@ -130,7 +130,7 @@ func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) pr
 var daysOrWeeks = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
 
 // isWorkingTime reports whether the first limit of an allowance is counted in working time.
-func isWorkingTime(a procedure.AllowanceDef) bool {
+func isWorkingTime(a procedure.BudgetDef) bool {
 	return len(a.Limits) > 0 && a.Limits[0].Limit.Unit.IsWorkingTime()
 }
 

@@ -20,9 +20,9 @@ func TestTheTemplateNeverChanges(t *testing.T) {
 	}
 	for _, path := range paths {
 		b := readFile(t, path)
-		m, d, faults := Procedure(path, b, nil)
-		if len(faults) > 0 {
-			t.Fatalf("faults of %s:\n%s\nwant none", path, formatFaults(faults))
+		m, d, diags := Procedure(path, b, nil)
+		if len(diags) > 0 {
+			t.Fatalf("faults of %s:\n%s\nwant none", path, formatDiagnostics(diags))
 		}
 		golden(t, strings.TrimSuffix(path, ".yaml")+".long", fmt.Sprintf("# %v\n%s", m.RulesHash, Format(d)))
 		for _, text := range [][]byte{b, Format(d)} {
@@ -43,7 +43,7 @@ func TestTheLongFormIsTheSameProcedure(t *testing.T) {
 		m, d, before := Procedure(name, b, lookupIn(files))
 		again, _, after := Procedure(name, Format(d), lookupIn(files))
 		if again == nil || again.RulesHash != m.RulesHash || again.TextsHash != m.TextsHash || len(after) != len(before) {
-			t.Errorf("%s changed:\n%s%s", name, formatFaults(after), Format(d))
+			t.Errorf("%s changed:\n%s%s", name, formatDiagnostics(after), Format(d))
 		}
 	}
 }
@@ -69,9 +69,9 @@ func TestStepsCountInOfficeHours(t *testing.T) {
 		{"10,5 ngày", "04 giờ", "4 working hours"},
 		{"24 giờ", "04 giờ", "4 working hours"},
 	} {
-		m, _, faults := Procedure("p.yaml", []byte(table(x.total, x.step)), nil)
-		if len(faults) > 0 {
-			t.Fatalf("faults with total %q and step %q:\n%s\nwant none", x.total, x.step, formatFaults(faults))
+		m, _, diags := Procedure("p.yaml", []byte(table(x.total, x.step)), nil)
+		if len(diags) > 0 {
+			t.Fatalf("faults with total %q and step %q:\n%s\nwant none", x.total, x.step, formatDiagnostics(diags))
 		}
 		if got := m.State("s1").Within.Text().EN; got != x.want {
 			t.Errorf("«%s» under «%s» is %s, want %s", x.step, x.total, got, x.want)
@@ -93,8 +93,8 @@ func TestPublishedNumbersAlwaysLoad(t *testing.T) {
 		{"3 ngày", []string{"3 ngày", "as s1", "as legal", "Không tính thời gian"}, ""},
 		{"3 ngày", []string{"5 ngày"}, "«5 days»"},
 	} {
-		m, _, faults := Procedure("p.yaml", []byte(table(x.total, x.steps...)), nil)
-		got := formatFaults(faults)
+		m, _, diags := Procedure("p.yaml", []byte(table(x.total, x.steps...)), nil)
+		got := formatDiagnostics(diags)
 		if m == nil || (x.takes == "") != (got == "") || !strings.Contains(got, x.takes) {
 			t.Errorf("faults with total %q and steps %q = %q; want a machine and the text %q (no fault if that is empty)", x.total, x.steps, got, x.takes)
 		}
@@ -120,9 +120,9 @@ func TestFaultsPointAtTheShortFile(t *testing.T) {
 		{"steps:", "needs: [form]\nsteps:", "9:9 needs.1: C03"},
 		{"steps:", "states: {}\nsteps:", "9:1 states: C01"},
 	} {
-		_, _, faults := Procedure("p", []byte(strings.Replace(good, x.old, x.new, 1)), nil)
-		if len(faults) == 0 || !strings.HasPrefix(faults[0].String(), "p:"+x.want) {
-			t.Errorf("%s: want %s, got\n%s", x.new, x.want, formatFaults(faults))
+		_, _, diags := Procedure("p", []byte(strings.Replace(good, x.old, x.new, 1)), nil)
+		if len(diags) == 0 || !strings.HasPrefix(diags[0].String(), "p:"+x.want) {
+			t.Errorf("%s: want %s, got\n%s", x.new, x.want, formatDiagnostics(diags))
 		}
 	}
 }
@@ -131,16 +131,16 @@ func TestAFileOfARemovedTemplateIsToldWhatToWrite(t *testing.T) {
 	good := string(readFile(t, shortFolder+"/plain.yaml"))
 	for template, keys := range map[string]string{"one-stop-1": ", examines: true, action: Trình, back_at_most: 2", "one-stop-2": ""} {
 		old := strings.NewReplacer(oneStop, template, decides, "", "duty: Thẩm định", "duty: Thẩm định"+keys).Replace(good)
-		_, _, faults := Procedure("p", []byte(old), nil)
-		if len(faults) == 0 || !strings.HasPrefix(faults[0].String(), "p:7:1 follows: C04") || faults[0].Warning {
-			t.Fatalf("faults of a file that follows %s:\n%s\nwant the error C04 for follows at 7:1 first", template, formatFaults(faults))
+		_, _, diags := Procedure("p", []byte(old), nil)
+		if len(diags) == 0 || !strings.HasPrefix(diags[0].String(), "p:7:1 follows: C04") || diags[0].Warning {
+			t.Fatalf("faults of a file that follows %s:\n%s\nwant the error C04 for follows at 7:1 first", template, formatDiagnostics(diags))
 		}
 
 		advice := []string{template, "«follows: one-stop-3»", "«decides: true»"}
 		if keys != "" {
 			advice = append(advice, "examines", "action", "back_at_most")
 		}
-		for _, told := range []string{faults[0].Text().VI, faults[0].Text().EN} {
+		for _, told := range []string{diags[0].Text().VI, diags[0].Text().EN} {
 			if slices.ContainsFunc(advice, func(part string) bool { return !strings.Contains(told, part) }) {
 				t.Errorf("%q lacks one of %q", told, advice)
 			}

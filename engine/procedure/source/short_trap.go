@@ -9,19 +9,19 @@ import (
 
 // findTraps returns warnings about what the author of a short file easily leaves out. It must be called before the
 // expansion, which joins steps and adds fields.
-func (s *shortForm) findTraps() (warnings []procedure.Fault) {
+func (s *shortForm) findTraps() (warnings []procedure.Diagnostic) {
 	if s.annex != "" { // the import has settled both questions from the published table
 		return nil
 	}
 
 	if s.dropsApplicantName() {
-		warnings = append(warnings, procedure.Fault{Code: "C74", Path: "data", Warning: true})
+		warnings = append(warnings, procedure.Diagnostic{Code: "C74", Path: "data", Warning: true})
 	}
 
 	deciding := &s.steps[s.decidingStep()]
-	if examining := s.examiningStep(); examining != nil && len(deciding.move.NotBy) == 0 {
-		event := cmp.Or(examining.move.Event, defaultEvent(examining.state.Name))
-		warnings = append(warnings, procedure.Fault{
+	if examining := s.examiningStep(); examining != nil && len(deciding.transition.NotBy) == 0 {
+		event := cmp.Or(examining.transition.Event, defaultEvent(examining.state.Name))
+		warnings = append(warnings, procedure.Diagnostic{
 			Code:    "C75",
 			Path:    "steps." + deciding.state.Name,
 			Args:    []string{examining.state.Name, event},

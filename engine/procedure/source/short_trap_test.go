@@ -30,15 +30,15 @@ func TestTheTrapsOfAShortFileAreWarnings(t *testing.T) {
 		"an import":              {[]string{bar, "", top, "annex: rows"}, ""},
 	} {
 		text := strings.NewReplacer(test.edits...).Replace(example(t, "The short form"))
-		machine, _, faults := Lint("", []byte(text), nil)
+		machine, _, diags := Lint("", []byte(text), nil)
 
 		var got []string
-		for _, fault := range faults {
-			got = append(got, fault.Code)
-			got = append(got, fault.Args...)
+		for _, diag := range diags {
+			got = append(got, diag.Code)
+			got = append(got, diag.Args...)
 		}
-		if machine == nil || faults.Err() != nil || strings.Join(got, " ") != test.want {
-			t.Errorf("%s: want the warning %q, got\n%s", label, test.want, formatFaults(faults))
+		if machine == nil || diags.Err() != nil || strings.Join(got, " ") != test.want {
+			t.Errorf("%s: want the warning %q, got\n%s", label, test.want, formatDiagnostics(diags))
 		}
 	}
 }
@@ -51,8 +51,8 @@ func TestTheStartersAndTheExamplesAvoidTheTraps(t *testing.T) {
 	}
 
 	for _, file := range files {
-		if _, _, faults := Lint("", []byte(file), nil); len(faults) > 0 {
-			t.Errorf("%s\ngives\n%s", file, formatFaults(faults))
+		if _, _, diags := Lint("", []byte(file), nil); len(diags) > 0 {
+			t.Errorf("%s\ngives\n%s", file, formatDiagnostics(diags))
 		}
 	}
 }

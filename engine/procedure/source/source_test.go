@@ -20,7 +20,7 @@ func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
 	text := strings.Replace(base, "    within: Lúc nào", opens+"    within: Lúc nào", 1)
 	asked := map[string]int{}
 	catalogue := lookupIn(shipped(t))
-	_, _, faults := Procedure("x.yaml", []byte(text), func(name string) ([]byte, error) {
+	_, _, diags := Procedure("x.yaml", []byte(text), func(name string) ([]byte, error) {
 		asked[name]++
 		return catalogue(name)
 	})
@@ -28,28 +28,28 @@ func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
 		t.Errorf("asked for %v", asked)
 	}
 	found := false
-	for _, f := range faults {
+	for _, f := range diags {
 		found = found || f.Code == "C34" && f.Path == "states.collect.opens.three"
 	}
 	if !found {
-		t.Errorf("no C34 for the child that is no slug: %v", faults)
+		t.Errorf("no C34 for the child that is no slug: %v", diags)
 	}
 }
 
 func TestFaultsAreAnErrorOnlyWhenSomeFaultIsNoWarning(t *testing.T) {
 	warnings, _, _ := strings.Cut(string(readFile(t, brokenFolder+"/c36-unused.yaml")), "\x00")
-	_, _, faults := Procedure("x.yaml", []byte(warnings), nil)
-	if len(faults) != 2 || faults.ErrorCount() != 0 || faults.Err() != nil {
-		t.Fatalf("faults of c36-unused.yaml = %v; want 2 warnings and a nil Err", faults)
+	_, _, diags := Procedure("x.yaml", []byte(warnings), nil)
+	if len(diags) != 2 || diags.ErrorCount() != 0 || diags.Err() != nil {
+		t.Fatalf("faults of c36-unused.yaml = %v; want 2 warnings and a nil Err", diags)
 	}
-	_, _, faults = Procedure("x.yaml", readFile(t, brokenFolder+"/c03-several.yaml"), nil)
-	err := faults.Err()
+	_, _, diags = Procedure("x.yaml", readFile(t, brokenFolder+"/c03-several.yaml"), nil)
+	err := diags.Err()
 	var e *Error
-	if faults.ErrorCount() != 3 || !errors.As(err, &e) {
+	if diags.ErrorCount() != 3 || !errors.As(err, &e) {
 		t.Fatalf("Err of c03-several.yaml = %v; want an *Error of 3 errors", err)
 	}
 	for _, l := range []i18n.Lang{i18n.VI, i18n.EN} {
-		if lines := strings.Split(e.Text().In(l), "\n"); len(lines) != 3 || lines[0] != faults[0].In(l) {
+		if lines := strings.Split(e.Text().In(l), "\n"); len(lines) != 3 || lines[0] != diags[0].In(l) {
 			t.Errorf("lines of the error in %v = %q; want 3, beginning with the first fault", l, lines)
 		}
 	}
@@ -60,9 +60,9 @@ func TestFaultsAreAnErrorOnlyWhenSomeFaultIsNoWarning(t *testing.T) {
 
 func TestRulesHashDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
 	base := string(readFile(t, "../../../procedures/testdata/base.yaml"))
-	m, _, faults := Procedure("x.yaml", []byte(base), nil)
+	m, _, diags := Procedure("x.yaml", []byte(base), nil)
 	if m == nil {
-		t.Fatalf("Procedure gave no machine: %v", faults)
+		t.Fatalf("Procedure gave no machine: %v", diags)
 	}
 	swap := strings.NewReplacer(
 		"version: 1\n", "\"version\": 1 # edition\n",
@@ -72,9 +72,9 @@ func TestRulesHashDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
 		"    within: 5 working days\n", "    within:\n    - 5 working days\n",
 		"by: [applicant, desk]", "by: [desk, applicant]",
 	)
-	again, _, faults := Procedure("x.yaml", []byte(swap.Replace(base)), nil)
+	again, _, diags := Procedure("x.yaml", []byte(swap.Replace(base)), nil)
 	if again == nil {
-		t.Fatalf("Procedure gave no machine for the rewritten file: %v", faults)
+		t.Fatalf("Procedure gave no machine for the rewritten file: %v", diags)
 	}
 	if again.RulesHash != m.RulesHash || again.TextsHash != m.TextsHash {
 		t.Errorf("rules hash %s and %s, texts hash %s and %s", m.RulesHash, again.RulesHash, m.TextsHash, again.TextsHash)
@@ -120,14 +120,14 @@ func TestAHintNamesSomethingOfTheKindThatIsMissing(t *testing.T) {
 		{"owner: signer", "owner: aplicant", ""},
 		{"needs: reason,", "needs: reasn,", "reason"},
 	} {
-		_, _, faults := Procedure("base.yaml", []byte(strings.Replace(base, c.old, c.misspelt, 1)), nil)
+		_, _, diags := Procedure("base.yaml", []byte(strings.Replace(base, c.old, c.misspelt, 1)), nil)
 		var want i18n.Text
 		if c.want != "" {
 			want = hintDidYouMean(c.want)
 		}
-		i := slices.IndexFunc(faults, func(f Fault) bool { return f.Code == "C03" })
-		if i < 0 || faults[i].Hint != want {
-			t.Errorf("%s: want a C03 that suggests %q:\n%s", c.misspelt, c.want, formatFaults(faults))
+		i := slices.IndexFunc(diags, func(f Diagnostic) bool { return f.Code == "C03" })
+		if i < 0 || diags[i].Hint != want {
+			t.Errorf("%s: want a C03 that suggests %q:\n%s", c.misspelt, c.want, formatDiagnostics(diags))
 		}
 	}
 }
@@ -136,14 +136,14 @@ func TestAHintNamesSomethingOfTheKindThatIsMissing(t *testing.T) {
 func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 	files := shipped(t)
 	for name, b := range files {
-		m, _, faults := Procedure(name, b, lookupIn(files))
+		m, _, diags := Procedure(name, b, lookupIn(files))
 		if m == nil {
-			t.Fatalf("Procedure(%s) gave no machine: %v", name, faults)
+			t.Fatalf("Procedure(%s) gave no machine: %v", name, diags)
 		}
 		saved := "\ufeff" + strings.ReplaceAll(norm.NFD.String(string(b)), "\n", "\r\n")
-		o, _, faults := Procedure(name, []byte(saved), lookupIn(files))
+		o, _, diags := Procedure(name, []byte(saved), lookupIn(files))
 		if o == nil || o.RulesHash != m.RulesHash || o.TextsHash != m.TextsHash {
-			t.Errorf("%s is another when saved otherwise: %v", name, faults)
+			t.Errorf("%s is another when saved otherwise: %v", name, diags)
 		}
 	}
 }
@@ -153,14 +153,14 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 func TestChoicesHaveTitles(t *testing.T) {
 	permit := append(rows("5 ngày", "owner: officer"+decides),
 		"data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
-	m, _, faults := Procedure("x.yaml", permit, lookupIn(shipped(t)))
+	m, _, diags := Procedure("x.yaml", permit, lookupIn(shipped(t)))
 	if m == nil || m.Field("proposal").ValueTitle("refuse").EN != "Refuse it" || strings.Join(m.Field("proposal").Values, " ") != "grant refuse" {
-		t.Fatalf("Procedure = %+v, %v; want proposal with the values grant and refuse, the latter titled \"Refuse it\"", m, faults)
+		t.Fatalf("Procedure = %+v, %v; want proposal with the values grant and refuse, the latter titled \"Refuse it\"", m, diags)
 	}
 	untitled := strings.Replace(string(permit),
 		"{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)
-	bare, _, faults := Procedure("x.yaml", []byte(untitled), lookupIn(shipped(t)))
+	bare, _, diags := Procedure("x.yaml", []byte(untitled), lookupIn(shipped(t)))
 	if bare == nil || bare.RulesHash != m.RulesHash || bare.TextsHash == m.TextsHash || bare.Field("proposal").ValueTitle("refuse").EN != "refuse" {
-		t.Errorf("a list of names is another procedure, or has the same words: %v", faults)
+		t.Errorf("a list of names is another procedure, or has the same words: %v", diags)
 	}
 }

@@ -81,7 +81,7 @@ type TableItem struct {
 func ReadTable(b []byte, lang i18n.Lang) *Table {
 	r, root := parseYAML("", b)
 	// The tree of a file with a fault may lack a part, such as a repeated key, which File would silently drop.
-	if root == nil || len(r.faults) > 0 || !fitsTable(root) {
+	if root == nil || len(r.diagnostics) > 0 || !fitsTable(root) {
 		return nil
 	}
 

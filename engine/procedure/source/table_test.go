@@ -110,10 +110,10 @@ func TestTableEdits(t *testing.T) {
 		c.edit(table)
 		got := string(table.File(sortRole))
 		contains := func(part string) bool { return strings.Contains(got, part) }
-		m, _, faults := source.Procedure("", []byte(got), procedures.Load)
+		m, _, diags := source.Procedure("", []byte(got), procedures.Load)
 		if m == nil || slices.ContainsFunc(strings.Split(c.lacks, ";"), contains) ||
 			slices.ContainsFunc(strings.Split(c.has, ";"), func(part string) bool { return !contains(part) }) {
-			t.Errorf("%s: the edited file has faults %v:\n%s\nwant it to compile, with all of %q and none of %q", name, faults, got, c.has, c.lacks)
+			t.Errorf("%s: the edited file has faults %v:\n%s\nwant it to compile, with all of %q and none of %q", name, diags, got, c.has, c.lacks)
 		}
 	}
 }
@@ -148,8 +148,8 @@ func TestTableNamesTheDecidingStep(t *testing.T) {
 		table := source.ReadTable([]byte(c.file), i18n.VI)
 		c.edit(table)
 		file := table.File(sortRole)
-		_, _, faults := source.Procedure("", file, nil)
-		got := fmt.Sprintf("%s %d", source.ReadTable(file, i18n.VI).Decider, faults.ErrorCount())
+		_, _, diags := source.Procedure("", file, nil)
+		got := fmt.Sprintf("%s %d", source.ReadTable(file, i18n.VI).Decider, diags.ErrorCount())
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q\n%s", name, got, c.want, file)
 		}
@@ -208,13 +208,13 @@ func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
 		"every-key 7 [application proposal draft signed] 1.200.000 đồng false": shortFiles(t)[0],
 		"long 7 [a draft signed]  true":                                        []byte("language: 1\nprocedure: long\nversion: 4\nconfidential: true\ndocuments: {a: A, b: B}\nopen: {to: a, needs: [a]}\n"),
 	} {
-		_, d, faults := source.Procedure("", source.Amend(published, nil, []byte(draft), 7).File, nil)
+		_, d, diags := source.Procedure("", source.Amend(published, nil, []byte(draft), 7).File, nil)
 		var attachments []string
 		for _, p := range d.Documents {
 			attachments = append(attachments, p.Name)
 		}
-		if got := fmt.Sprintf("%s %d %v %s %v", d.Name, d.Version, attachments, d.Fee.VI, d.Confidential); got != want || faults.ErrorCount() > 0 {
-			t.Errorf("got %s, want %s: %v", got, want, faults)
+		if got := fmt.Sprintf("%s %d %v %s %v", d.Name, d.Version, attachments, d.Fee.VI, d.Confidential); got != want || diags.ErrorCount() > 0 {
+			t.Errorf("got %s, want %s: %v", got, want, diags)
 		}
 	}
 }

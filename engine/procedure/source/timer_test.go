@@ -13,9 +13,9 @@ func permitWithTimer(t *testing.T, keys string) string {
 func TestTheKeysOfATimerAreHashedAndFormatted(t *testing.T) {
 	keysByHash := map[string]string{}
 	for _, keys := range []string{"", "due_at: midnight", "roll_forward: true", "starts: [verify]"} {
-		m, def, faults := Procedure("", []byte(permitWithTimer(t, keys)), nil)
+		m, def, diags := Procedure("", []byte(permitWithTimer(t, keys)), nil)
 		if m == nil {
-			t.Fatalf("Procedure() with %q reports %v, want no error", keys, faults)
+			t.Fatalf("Procedure() with %q reports %v, want no error", keys, diags)
 		}
 		if other, isTaken := keysByHash[m.RulesHash]; isTaken {
 			t.Errorf("%q has the hash of %q, want another", keys, other)
@@ -38,9 +38,9 @@ func TestFaultsOfATimer(t *testing.T) {
 		{"", "within: 2 working days", "within: as legal", "rest of the total"},
 	} {
 		text := strings.ReplaceAll(permitWithTimer(t, test.keys), test.old, test.new)
-		m, _, faults := Procedure("", []byte(text), nil)
-		if m != nil || !strings.Contains(faults.Err().Error(), test.want) {
-			t.Errorf("Procedure() with %q and %q reports %v, want an error with %q", test.keys, test.new, faults, test.want)
+		m, _, diags := Procedure("", []byte(text), nil)
+		if m != nil || !strings.Contains(diags.Err().Error(), test.want) {
+			t.Errorf("Procedure() with %q and %q reports %v, want an error with %q", test.keys, test.new, diags, test.want)
 		}
 	}
 }

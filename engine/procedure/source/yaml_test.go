@@ -13,8 +13,8 @@ func TestANameWithAColonIsToldToBeQuoted(t *testing.T) {
 		t.Errorf("the quoted name is read as %q", got)
 	}
 	r.names(roles[0].value, "roles.bare")
-	if len(r.faults) != 1 || r.faults[0].Hint.EN != hintColon.EN {
-		t.Errorf("the faults are %v", r.faults)
+	if len(r.diagnostics) != 1 || r.diagnostics[0].Hint.EN != hintColon.EN {
+		t.Errorf("the faults are %v", r.diagnostics)
 	}
 }
 
@@ -25,9 +25,9 @@ func TestASecondDocumentIsAFault(t *testing.T) {
 		"language: 1\n...\n":              false,
 		"language: 1\n...\n# the end\n":   false,
 	} {
-		_, _, faults := Procedure("p", []byte(file), nil)
-		if slices.ContainsFunc(faults, func(f Fault) bool { return f.Code == "C38" }) != want {
-			t.Errorf("%q gives\n%s", file, formatFaults(faults))
+		_, _, diags := Procedure("p", []byte(file), nil)
+		if slices.ContainsFunc(diags, func(f Diagnostic) bool { return f.Code == "C38" }) != want {
+			t.Errorf("%q gives\n%s", file, formatDiagnostics(diags))
 		}
 	}
 }

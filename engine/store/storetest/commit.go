@@ -53,8 +53,8 @@ var commitChecks = []Check{
 		for _, expect := range []int64{0, 1, 3} {
 			o := commit(t, s, change("d1", id(1), expect, 1, cmd(9)))[0]
 			wantKind(t, o, store.Conflict)
-			if o.Seq != 2 || o.Register != 1 {
-				t.Errorf("conflict at sequence %d, register %d, want 2 and 1", o.Seq, o.Register)
+			if o.Seq != 2 || o.ConfigLog != 1 {
+				t.Errorf("conflict at sequence %d, register %d, want 2 and 1", o.Seq, o.ConfigLog)
 			}
 		}
 		if got := journal(t, s, "d1", id(1)); len(got) != 2 {
@@ -96,7 +96,7 @@ var commitChecks = []Check{
 		wantKind(t, o, store.Failed)
 		wantError(t, o.Err, store.ErrNotFound)
 	}},
-	{Name: "every record before the last entry must have been known", Run: commitAgainstRegister},
+	{Name: "every record before the last entry must have been known", Run: commitAgainstConfigLog},
 	{Name: "the bytes given stay the caller's", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		c := change("d1", id(1), 0, 1, cmd(1))
@@ -128,16 +128,16 @@ var commitChecks = []Check{
 	{Name: "no change at all is answered by nothing", Run: func(t testing.TB, s store.Store) { commit(t, s) }},
 }
 
-// commitAgainstRegister checks that a change wins only if it knew every register record before its last entry.
-func commitAgainstRegister(t testing.TB, db store.Store) {
-	records := []store.RegisterRecord{record(1, hour(1)), record(2, hour(2)), record(3, hour(2)), record(4, hour(4))}
+// commitAgainstConfigLog checks that a change wins only if it knew every register record before its last entry.
+func commitAgainstConfigLog(t testing.TB, db store.Store) {
+	records := []store.ConfigLogRecord{record(1, hour(1)), record(2, hour(2)), record(3, hour(2)), record(4, hour(4))}
 	ok(t, db.Append(ctx, "d1", 0, records))
 
 	tests := []struct {
-		name     string
-		at       time.Time
-		register int64
-		want     store.OutcomeKind
+		name      string
+		at        time.Time
+		configLog int64
+		want      store.OutcomeKind
 	}{
 		{"at the first", hour(1), 0, store.Won},
 		{"at the first, knowing it", hour(1), 1, store.Won},
@@ -156,15 +156,15 @@ func commitAgainstRegister(t testing.TB, db store.Store) {
 	for _, test := range tests {
 		ch := change("d1", uuid.New(), 0, 1, uuid.Nil)
 		ch.Row.At = test.at
-		ch.Register = test.register
+		ch.ConfigLog = test.configLog
 
 		outcome := commit(t, db, ch)[0]
 		if outcome.Kind != test.want {
 			t.Errorf("%s: %v, want %v", test.name, outcome.Kind, test.want)
 		}
 		// A conflict reports the register's last position, whichever position the change knew.
-		if outcome.Kind == store.Conflict && outcome.Register != 4 {
-			t.Errorf("%s: conflict names register position %d, want 4", test.name, outcome.Register)
+		if outcome.Kind == store.Conflict && outcome.ConfigLog != 4 {
+			t.Errorf("%s: conflict names register position %d, want 4", test.name, outcome.ConfigLog)
 		}
 	}
 }
@@ -305,7 +305,7 @@ var malformations = map[string]func(*store.Change){
 	"an entry without bytes":            func(c *store.Change) { c.Entries[0].Bytes = nil },
 	"an instant finer than microsecond": func(c *store.Change) { c.Row.At = hour(2).Add(1) },
 	"no instant":                        func(c *store.Change) { c.Row.At = time.Time{} },
-	"a register before its beginning":   func(c *store.Change) { c.Register = -1 },
+	"a register before its beginning":   func(c *store.Change) { c.ConfigLog = -1 },
 	"no case":                           func(c *store.Change) { c.Row.Case = uuid.Nil },
 	"two commands":                      func(c *store.Change) { c.Entries[0].Command = cmd(777) },
 	"a private value of no entry":       func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 3, Name: "x"}} },
@@ -395,7 +395,7 @@ var replayChecks = []Check{
 
 var raceChecks = []Check{
 	{Name: "one command sent by several at once wins once and replays for the rest", Run: raceCommand},
-	{Name: "concurrent appends to a register: one wins each position", Run: raceRegister},
+	{Name: "concurrent appends to a register: one wins each position", Run: raceConfigLog},
 	{Name: "an order of all calls explains the results of concurrent callers, and the logs", Run: checkLinearizable},
 }
 
@@ -440,9 +440,9 @@ func commitConcurrently(t testing.TB, s store.Store, changes []store.Change) []s
 	return outcomes
 }
 
-// raceRegister has several callers append at the same positions. Each record that is stored must have been acknowledged
+// raceConfigLog has several callers append at the same positions. Each record that is stored must have been acknowledged
 // exactly once, and each that was acknowledged must be stored.
-func raceRegister(t testing.TB, s store.Store) {
+func raceConfigLog(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 
 	var wg sync.WaitGroup
@@ -452,7 +452,7 @@ func raceRegister(t testing.TB, s store.Store) {
 		wg.Go(func() {
 			for expect := int64(1); expect <= 20; expect++ {
 				// Every caller tries every position, so ErrConflict is the expected result for all but the first.
-				err := s.Append(ctx, "d1", expect, []store.RegisterRecord{record(expect+1, hour(expect))})
+				err := s.Append(ctx, "d1", expect, []store.ConfigLogRecord{record(expect+1, hour(expect))})
 				switch {
 				case err == nil:
 					mu.Lock()
@@ -466,7 +466,7 @@ func raceRegister(t testing.TB, s store.Store) {
 	}
 	wg.Wait()
 
-	for _, r := range collect(t, s.Register(ctx, "d1", 1)) {
+	for _, r := range collect(t, s.ConfigLog(ctx, "d1", 1)) {
 		if won[r.Position] != 1 {
 			t.Errorf("record %d was acknowledged %d times", r.Position, won[r.Position])
 		}

@@ -275,12 +275,12 @@ func (s proxy) Due(ctx context.Context, district string, after store.PageKey, no
 	return due, next, more, nil
 }
 
-func (s proxy) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+func (s proxy) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
 	return do(ctx, s.of(district), "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
 }
 
-func (s proxy) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
-	return stream(ctx, s.of(district), "Register", s.inner.Register(ctx, district, after))
+func (s proxy) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
+	return stream(ctx, s.of(district), "ConfigLog", s.inner.ConfigLog(ctx, district, after))
 }
 
 func (s proxy) PutDefinitions(ctx context.Context, ds []store.Definition) error {
@@ -351,8 +351,8 @@ func (s proxy) SetCursor(ctx context.Context, district, reader string, from, to 
 	return do(ctx, s.of(district), "SetCursor", func() error { return s.inner.SetCursor(ctx, district, reader, from, to) })
 }
 
-func (s proxy) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
-	return get(ctx, s.of(district), "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, life) })
+func (s proxy) Lease(ctx context.Context, district string, owner uuid.UUID, lifetime time.Duration) (int64, error) {
+	return get(ctx, s.of(district), "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, lifetime) })
 }
 
 func (s proxy) Now(ctx context.Context) (now time.Time, virtual bool, err error) {

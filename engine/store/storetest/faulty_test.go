@@ -26,13 +26,13 @@ func TestStore(t *testing.T) {
 
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-func register() []store.RegisterRecord {
-	return []store.RegisterRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}
+func configLog() []store.ConfigLogRecord {
+	return []store.ConfigLogRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}
 }
 
 func registered(ctx context.Context, s store.Store) int {
 	n := 0
-	for _, err := range s.Register(ctx, "d1", 0) {
+	for _, err := range s.ConfigLog(ctx, "d1", 0) {
 		if err == nil {
 			n++
 		}
@@ -59,7 +59,7 @@ func TestTheNthCallFails(t *testing.T) {
 					if _, err := f.Districts(ctx); err != nil || f.Fired() {
 						t.Fatalf("the first call: %v, struck %v", err, f.Fired())
 					}
-					err := f.Append(ctx, "d1", 0, register())
+					err := f.Append(ctx, "d1", 0, configLog())
 					if !errors.Is(err, storetest.ErrInjected) || !errors.Is(err, store.ErrUnavailable) || !f.Fired() {
 						t.Fatalf("the second call: %v, struck %v", err, f.Fired())
 					}
@@ -69,7 +69,7 @@ func TestTheNthCallFails(t *testing.T) {
 					if got := registered(context.Background(), f); got != c.left {
 						t.Fatalf("%d records afterwards, want %d", got, c.left)
 					}
-					if want := []string{"Districts", "Append", "Register"}; !slices.Equal(f.Calls(), want) {
+					if want := []string{"Districts", "Append", "ConfigLog"}; !slices.Equal(f.Calls(), want) {
 						t.Fatalf("calls %q, want %q", f.Calls(), want)
 					}
 				})
@@ -86,12 +86,12 @@ func TestOneMethodCountsOrALastingFault(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 3 {
-		if err := f.Append(ctx, "d1", 0, register()); !errors.Is(err, storetest.ErrInjected) {
+		if err := f.Append(ctx, "d1", 0, configLog()); !errors.Is(err, storetest.ErrInjected) {
 			t.Fatalf("error %v, want the injected one", err)
 		}
 	}
 	f.Inject(storetest.Fault{})
-	if err := f.Append(ctx, "d1", 0, register()); err != nil {
+	if err := f.Append(ctx, "d1", 0, configLog()); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -46,13 +46,13 @@ func checkHead(t testing.TB, db store.Store) {
 	ok(t, db.PutItems(ctx, "other", []store.Item{{Kind: "name", Name: "a", Value: []byte("v")}}))
 
 	busy := store.District{
-		Name: "busy", Log: 9, Register: 1, Last: hour(7),
+		Name: "busy", Log: 9, ConfigLog: 1, Last: hour(7),
 		Delivered: 2, Summarised: 3, Corrected: 4, Renewed: 9 << 40,
 		NextSweep: hour(20), Edition: 7, NextRenewal: hour(40), HasDeferredChildren: true,
 	}
-	idle := store.District{Name: "idle", Register: 1, Last: start}
+	idle := store.District{Name: "idle", ConfigLog: 1, Last: start}
 	other := store.District{
-		Name: "other", Log: 1, Register: 1, Last: hour(1), Summarised: 1, NextSweep: hour(10), Edition: 6,
+		Name: "other", Log: 1, ConfigLog: 1, Last: hour(1), Summarised: 1, NextSweep: hour(10), Edition: 6,
 	}
 	wantHeads(t, db, busy, idle, other)
 

@@ -416,7 +416,7 @@ func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.O
 	// A conflict reports register position 1, because enrol gives each district its only record.
 	isStale := s.row.Seq != c.Expect || !s.row.At.Equal(c.Since)
 	if isStale {
-		return outcome.Kind == store.Conflict && outcome.Seq == s.row.Seq && outcome.Register == 1, s
+		return outcome.Kind == store.Conflict && outcome.Seq == s.row.Seq && outcome.ConfigLog == 1, s
 	}
 
 	next := caseState{row: c.Row, position: outcome.Position + int64(len(c.Entries)) - 1, last: s.last}

@@ -131,7 +131,7 @@ func TestAStoreThatAnswersOutOfOrderIsCaught(t *testing.T) {
 // The model rejects every result that a single caller cannot get.
 func TestTheSequentialModel(t *testing.T) {
 	k := store.Key{District: "d1", Case: id(1)}
-	opening, move := change("d1", k.Case, 0, 2, cmd(1)), change("d1", k.Case, 2, 1, cmd(2))
+	opening, transition := change("d1", k.Case, 0, 2, cmd(1)), change("d1", k.Case, 2, 1, cmd(2))
 	yes, opened := caseState{}.step(opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 2, Position: 5}})
 	if !yes || opened.row.Seq != 2 {
 		t.Fatalf("the opening: %v, %+v", yes, opened)
@@ -149,20 +149,20 @@ func TestTheSequentialModel(t *testing.T) {
 		{"a replay", opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Replayed, First: first}}, true},
 		{"a replay of another entry", opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Replayed, First: elsewhere}}, false},
 		{"a command that wins twice", opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 2, Position: 7}}, false},
-		{"a replay of what never won", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Replayed, First: first}}, false},
-		{"a move", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 7}}, true},
-		{"a move ahead of the opening", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 6}}, false},
-		{"a needless conflict", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, false},
-		{"a conflict", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, true},
+		{"a replay of what never won", opInput{key: k, change: &transition}, opOutput{outcome: store.Outcome{Kind: store.Replayed, First: first}}, false},
+		{"a move", opInput{key: k, change: &transition}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 7}}, true},
+		{"a move ahead of the opening", opInput{key: k, change: &transition}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 6}}, false},
+		{"a needless conflict", opInput{key: k, change: &transition}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, ConfigLog: 1}}, false},
+		{"a conflict", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, ConfigLog: 1}}, true},
 		{
 			"a conflict with what never stood there",
 			opInput{key: k, change: &stale},
-			opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 1, Register: 1}},
+			opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 1, ConfigLog: 1}},
 			false,
 		},
 		{"a stale change that wins", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 1, Position: 7}}, false},
 		{"the row", opInput{key: k}, opOutput{row: opening.Row}, true},
-		{"another's row", opInput{key: k}, opOutput{row: move.Row}, false},
+		{"another's row", opInput{key: k}, opOutput{row: transition.Row}, false},
 		{"no row", opInput{key: k}, opOutput{}, false},
 		{"a command", opInput{key: k, command: cmd(1)}, opOutput{entry: first}, true},
 		{"a command elsewhere", opInput{key: k, command: cmd(1)}, opOutput{entry: elsewhere}, false},

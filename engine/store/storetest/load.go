@@ -60,7 +60,7 @@ func checkLoad(t testing.TB, db store.Store) {
 
 // checkLoadIsOfOneMoment loads a case while it moves. A row that disagrees with its journal would count as damage.
 func checkLoadIsOfOneMoment(t testing.TB, s store.Store) {
-	const moves = 60
+	const transitions = 60
 	enrol(t, s, "d1")
 
 	var writer sync.WaitGroup
@@ -68,7 +68,7 @@ func checkLoadIsOfOneMoment(t testing.TB, s store.Store) {
 	written := make(chan struct{})
 	writer.Go(func() {
 		defer close(written)
-		for seq := range int64(moves) {
+		for seq := range int64(transitions) {
 			if _, err := s.Commit(ctx, []store.Change{change("d1", id(1), seq, 1, uuid.Nil)}); err != nil {
 				t.Error(err)
 				return

@@ -27,14 +27,14 @@ func checkAgainstModel(t testing.TB, s store.Store) {
 		for _, name := range []string{"a", "b"} {
 			// The hash makes the name differ from those of other runs.
 			name += string(rune('0'+run%10)) + fullHex(string(rune(run)))[:8]
-			ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.RegisterRecord{record(1, start)}))
+			ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.ConfigLogRecord{record(1, start)}))
 
 			m.names = append(m.names, name)
 			m.districts[name] = &modelDistrict{
-				register: []time.Time{start},
-				last:     start,
-				cases:    map[uuid.UUID]*modelCase{},
-				commands: map[uuid.UUID]store.Record{},
+				configLog: []time.Time{start},
+				last:      start,
+				cases:     map[uuid.UUID]*modelCase{},
+				commands:  map[uuid.UUID]store.Record{},
 			}
 		}
 
@@ -65,11 +65,11 @@ type model struct {
 }
 
 type modelDistrict struct {
-	register []time.Time
-	last     time.Time
-	log      []store.Record
-	cases    map[uuid.UUID]*modelCase
-	commands map[uuid.UUID]store.Record
+	configLog []time.Time
+	last      time.Time
+	log       []store.Record
+	cases     map[uuid.UUID]*modelCase
+	commands  map[uuid.UUID]store.Record
 }
 
 type modelCase struct {
@@ -127,7 +127,7 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 	ch := change(name, caseID, expect, rapid.IntRange(1, 3).Draw(rt, "entries"), command)
 	ch.Row.At = district.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(rt, "minutes")) * time.Minute)
 	// A draw of 8 or 9 leaves the change one record behind the register. A negative wake sets no timer.
-	ch.Register = int64(len(district.register) - rapid.IntRange(0, 9).Draw(rt, "behind the register")/8)
+	ch.ConfigLog = int64(len(district.configLog) - rapid.IntRange(0, 9).Draw(rt, "behind the register")/8)
 	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)
 	}
@@ -173,10 +173,10 @@ func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
 	// A change must have known the latest state of its case, and every register record before its own time.
 	was := d.row(ch.Row.Case)
 	isStale := was.Seq != ch.Expect || !was.At.Equal(ch.Since)
-	unknownRecords := d.register[ch.Register:]
+	unknownRecords := d.configLog[ch.ConfigLog:]
 	missesRecord := slices.ContainsFunc(unknownRecords, func(at time.Time) bool { return at.Before(ch.Row.At) })
 	if isStale || missesRecord {
-		return store.Outcome{Kind: store.Conflict, Seq: was.Seq, Register: int64(len(d.register))}
+		return store.Outcome{Kind: store.Conflict, Seq: was.Seq, ConfigLog: int64(len(d.configLog))}
 	}
 
 	position := d.apply(ch)
@@ -212,17 +212,17 @@ func (m *model) append(r *rapid.T) {
 	t := rapidTB{nil, r}
 	name, district := m.district(r)
 	at := district.last.Add(time.Duration(rapid.IntRange(-1, 3).Draw(r, "minutes")) * time.Minute)
-	expect := int64(len(district.register) - rapid.IntRange(0, 4).Draw(r, "behind")/4)
+	expect := int64(len(district.configLog) - rapid.IntRange(0, 4).Draw(r, "behind")/4)
 
-	err := m.s.Append(ctx, name, expect, []store.RegisterRecord{record(expect+1, at)})
+	err := m.s.Append(ctx, name, expect, []store.ConfigLogRecord{record(expect+1, at)})
 	switch {
-	case expect != int64(len(district.register)):
+	case expect != int64(len(district.configLog)):
 		wantError(t, err, store.ErrConflict)
 	case at.Before(district.last):
 		wantError(t, err, store.ErrPast)
 	default:
 		ok(t, err)
-		district.register = append(district.register, at)
+		district.configLog = append(district.configLog, at)
 		district.last = at
 	}
 }

@@ -177,7 +177,7 @@ var privateChecks = []Check{
 			t.Errorf("secrets %x and %x", a, b)
 		}
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))
-		ok(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, hour(3))}))
+		ok(t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{record(2, hour(3))}))
 		again, err := s.Secret(ctx, "d1")
 		ok(t, err)
 		same(t, "the secret later", again, a)

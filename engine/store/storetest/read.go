@@ -134,15 +134,15 @@ var readChecks = []Check{
 		got, err = s.Districts(ctx)
 		ok(t, err)
 		same(t, "districts", got, []store.District{
-			{Name: "quận-ba", Register: 1, Last: start},
-			{Name: "quận-hai", Log: 3, Register: 1, Last: hour(3)},
+			{Name: "quận-ba", ConfigLog: 1, Last: start},
+			{Name: "quận-hai", Log: 3, ConfigLog: 1, Last: hour(3)},
 		})
 	}},
 	{Name: "districts are read by name, and listed in the directory", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d3", "d1", "d2")
 		win(t, s, change("d2", id(1), 0, 3, uuid.Nil))
-		d1 := store.District{Name: "d1", Register: 1, Last: start}
-		d2 := store.District{Name: "d2", Log: 3, Register: 1, Last: hour(3)}
+		d1 := store.District{Name: "d1", ConfigLog: 1, Last: start}
+		d2 := store.District{Name: "d2", Log: 3, ConfigLog: 1, Last: hour(3)}
 		for _, c := range []struct {
 			names []string
 			want  []store.District

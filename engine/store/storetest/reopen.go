@@ -13,7 +13,7 @@ import (
 
 // checkReopen fills a store, reopens it, and reads everything back.
 func checkReopen(t *testing.T, db store.Store, reopen func(testing.TB, store.Store) store.Store) {
-	ok(t, db.Append(ctx, "d1", 0, []store.RegisterRecord{record(1, start)}))
+	ok(t, db.Append(ctx, "d1", 0, []store.ConfigLogRecord{record(1, start)}))
 	first := change("d1", id(1), 0, 2, cmd(1))
 	first.Row.Wake = hour(9)
 	first.Row.Follows = id(8)
@@ -37,7 +37,7 @@ func checkReopen(t *testing.T, db store.Store, reopen func(testing.TB, store.Sto
 	same(t, "row", row, first.Row)
 	same(t, "journal", journal(t, db, "d1", id(1)), asStored(&first, 1))
 	same(t, "log", collect(t, db.Log(ctx, "d1", 0)), asStored(&first, 1))
-	same(t, "register", collect(t, db.Register(ctx, "d1", 0)), []store.RegisterRecord{record(1, start)})
+	same(t, "register", collect(t, db.ConfigLog(ctx, "d1", 0)), []store.ConfigLogRecord{record(1, start)})
 
 	private, err := store.PrivateOf(ctx, db, "d1", id(1))
 	ok(t, err)

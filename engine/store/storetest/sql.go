@@ -80,7 +80,7 @@ func tryWrites(s store.Store, c store.Change) map[string]error {
 	return map[string]error{
 		"a commit":       tryCommit(s, c),
 		"a lease":        leaseErr,
-		"a record":       s.Append(ctx, "d2", 0, []store.RegisterRecord{record(1, start)}),
+		"a record":       s.Append(ctx, "d2", 0, []store.ConfigLogRecord{record(1, start)}),
 		"a cursor":       s.SetCursor(ctx, "d1", "reader", 0, 1),
 		"a summary":      s.Summarise(ctx, "d1", store.SummaryCursor, 0, 0, []store.Summary{summary(1, 1)}),
 		"an item":        s.PutItems(ctx, "d1", []store.Item{{Kind: "draft", Name: "a", Value: []byte("b")}}),

@@ -106,7 +106,7 @@ func (r *recorder) FailNow()          { r.Fatalf("failed") }
 // Checks returns the checks that need no capability.
 func Checks() []Check {
 	return slices.Concat(
-		commitChecks, replayChecks, batchChecks, readChecks, listChecks, registerChecks, dueChecks, logChecks,
+		commitChecks, replayChecks, batchChecks, readChecks, listChecks, configLogChecks, dueChecks, logChecks,
 		privateChecks, itemChecks, definitionChecks, cursorChecks, summaryChecks, numberChecks, leaseChecks,
 		loadChecks, headChecks, clockChecks, raceChecks, modelChecks,
 	)
@@ -207,7 +207,7 @@ func cmd(n int) uuid.UUID {
 // change returns a change with k entries for a case at seq expect, in a district with one register
 // record. The last entry carries the command id, if there is one.
 func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID) store.Change {
-	ch := store.Change{Expect: expect, Register: 1}
+	ch := store.Change{Expect: expect, ConfigLog: 1}
 	if expect > 0 { // an opening has no previous entry, so its Since must be zero
 		ch.Since = hour(expect)
 	}
@@ -217,7 +217,7 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 		if i == k-1 && command != uuid.Nil {
 			e.Command = command
 		}
-		seal(&e, district, c)
+		checkpoint(&e, district, c)
 		ch.Entries = append(ch.Entries, e)
 	}
 
@@ -226,23 +226,23 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 	return ch
 }
 
-// seal gives an entry unique bytes and their hash.
-func seal(e *store.Record, district string, c uuid.UUID) {
+// checkpoint gives an entry unique bytes and their hash.
+func checkpoint(e *store.Record, district string, c uuid.UUID) {
 	e.Bytes = []byte(fmt.Sprintf("%s\x00%s\x00%d\x00%s", district, c, e.Seq, e.Command))
 	e.Hash = sha256.Sum256(e.Bytes)
 }
 
 // record returns a register record.
-func record(position int64, at time.Time) store.RegisterRecord {
+func record(position int64, at time.Time) store.ConfigLogRecord {
 	b := []byte(fmt.Sprintf("record %d", position))
-	return store.RegisterRecord{Position: position, At: at, Kind: "unit", Bytes: b, Hash: sha256.Sum256(b)}
+	return store.ConfigLogRecord{Position: position, At: at, Kind: "unit", Bytes: b, Hash: sha256.Sum256(b)}
 }
 
 // enrol gives districts their first register record, at start.
 func enrol(t testing.TB, s store.Store, districts ...string) {
 	t.Helper()
 	for _, d := range districts {
-		ok(t, s.Append(ctx, d, 0, []store.RegisterRecord{record(1, start)}))
+		ok(t, s.Append(ctx, d, 0, []store.ConfigLogRecord{record(1, start)}))
 	}
 }
 

@@ -20,8 +20,8 @@ func summary(c int, seq int64) store.Summary {
 	return store.Summary{
 		Case: id(c), Seq: seq, Edition: 1, Procedure: "copy", State: "check", Unit: "một-cửa", Officer: "lan",
 		Month: "2026-03", Due: hour(20), Late: hour(30), RefreshAt: hour(5), Found: "idle overdue",
-		Settled: hour(4), SettledLate: true, Opened: start, Changed: hour(seq), AwaitsAnswerFrom: "lan một-cửa/",
-		Received: start, CountsIn: "2026-03-30", CountedAt: hour(seq + 1), Outline: fmt.Sprintf(`{"seq":%d}`, seq),
+		Resolved: hour(4), ResolvedLate: true, Opened: start, Changed: hour(seq), AwaitsAnswerFrom: "lan một-cửa/",
+		Received: start, CountsIn: "2026-03-30", CountedAt: hour(seq + 1), WorklistRow: fmt.Sprintf(`{"seq":%d}`, seq),
 		Figures: store.FiguresOf([]store.Figure{{Step: "check", Party: "một-cửa", Amounts: store.Amounts{Count: 1}}}),
 	}
 }
@@ -403,13 +403,13 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 			endSummary(&row, oneOf(rnd, "granted", "refused"))
 		}
 		// An ended case is settled, and so are some open ones, as when a result waits to be collected. Either may have
-		// been settled on time or late, so that Settled and SettledLate differ in the counts.
+		// been settled on time or late, so that Settled and ResolvedLate differ in the counts.
 		if row.Outcome != "" || rnd.IntN(3) == 0 {
-			row.Settled = hour(7)
-			row.SettledLate = rnd.IntN(2) == 0
+			row.Resolved = hour(7)
+			row.ResolvedLate = rnd.IntN(2) == 0
 		} else {
-			row.Settled = time.Time{}
-			row.SettledLate = false
+			row.Resolved = time.Time{}
+			row.ResolvedLate = false
 		}
 		page = append(page, row)
 	}
@@ -436,11 +436,11 @@ func countRows(rows []store.Summary, now time.Time, by store.Grouping) map[store
 			}
 		}
 
-		if !row.Settled.IsZero() {
-			count.Settled++
+		if !row.Resolved.IsZero() {
+			count.Resolved++
 		}
-		if row.SettledLate {
-			count.SettledLate++
+		if row.ResolvedLate {
+			count.ResolvedLate++
 		}
 		counts[group] = count
 	}

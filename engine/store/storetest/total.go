@@ -77,7 +77,7 @@ func randomFigures(rnd *rand.Rand, n int) figuredCase {
 			Over:    rnd.Int64N(3),
 			Excused: rnd.Int64N(3),
 			Refused: rnd.Int64N(2),
-			Excess:  rnd.Int64N(3) << 32, // does not fit in 32 bits, unless it is 0
+			Overrun: rnd.Int64N(3) << 32, // does not fit in 32 bits, unless it is 0
 		}
 		party := oneOf(rnd, "", "một-cửa", "an \"odd\"\t<one>\\")
 		figures = append(figures, store.Figure{Step: step, Party: party, Amounts: amounts})

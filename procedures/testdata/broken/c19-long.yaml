@@ -11,7 +11,7 @@ documents:
   application: Đơn | Application
 data:
   floors: {type: integer, title: Số tầng | Floors}
-clocks:
+timers:
   legal:
     title: Thời hạn | Time limit
     basis: [Nghị định 1]
@@ -24,7 +24,7 @@ states:
     owner: desk
     duty: Kiểm tra | Check
     within: 2 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit, to: sign}
       request: {title: Yêu cầu bổ sung | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
   supplement:
@@ -32,14 +32,14 @@ states:
     duty: Theo dõi | Follow up
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, desk], needs: application, to: check}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
   sign:
     owner: signer
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: submit, to: collect}
       send_back: {title: Trả lại | Send back, needs: reason, sends_back: true, to: check}
   collect:
@@ -47,7 +47,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: Lúc nào cũng được | At any time
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
       remind: {title: Nhắc | Remind, when: "data.floors == 0 || data.floors == 1 || data.floors == 2 || data.floors == 3 || data.floors == 4 || data.floors == 5 || data.floors == 6 || data.floors == 7 || data.floors == 8 || data.floors == 9 || data.floors == 10 || data.floors == 11 || data.floors == 12 || data.floors == 13 || data.floors == 14 || data.floors == 15 || data.floors == 16 || data.floors == 17 || data.floors == 18 || data.floors == 19 || data.floors == 20 || data.floors == 21 || data.floors == 22 || data.floors == 23 || data.floors == 24 || data.floors == 25 || data.floors == 26 || data.floors == 27 || data.floors == 28 || data.floors == 29", issues: notice}
   done: {title: Xong | Done, outcome: done}

@@ -14,7 +14,7 @@ data:
   holder_name: {type: string, personal: true, title: Chủ đất | Landholder}
   place: {type: district, title: Xã nơi có đất | Ward of the plot}
   area: {type: integer, title: Diện tích | Area}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế], within: 20 working days, warn_at: 1 working day before}
 open: {title: Nộp | File, by: desk, needs: [application, holder_name, place], to: prepare}
 everywhere:
@@ -24,7 +24,7 @@ states:
     owner: desk
     duty: Chuẩn bị | Prepare
     within: 1 working day
-    moves: {send: {title: Gửi | Send, to: at_ward}}
+    transitions: {send: {title: Gửi | Send, to: at_ward}}
   at_ward:
     at: place
     owner: desk
@@ -34,7 +34,7 @@ states:
       measure: {owner: officer@land, duty: Đo | Measure, needs: [record], within: [{when: "'remote' in classes", within: 20 working hours}, 1 working day]}
       approve: {owner: signer, duty: Duyệt | Approve, within: 4 working hours, decides: true}
       seal: {owner: clerk, duty: Đóng dấu | Seal}
-    moves:
+    transitions:
       surveyed: {title: Đã đo | Surveyed, needs: [record, area], to: at_archive}
       return_case: {title: Trả lại | Return, needs: [reason], sends_back: true, to: prepare}
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
@@ -45,7 +45,7 @@ states:
     owner: desk
     duty: Tra cứu | Search the archive
     within: 3 working days
-    moves: {answer: {title: Trả lời | Answer, issues: result, to: done}}
+    transitions: {answer: {title: Trả lời | Answer, issues: result, to: done}}
   done: {title: Xong | Done, outcome: done}
   refused: {title: Đã từ chối | Refused, outcome: refused}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}

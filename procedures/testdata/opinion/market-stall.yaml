@@ -26,7 +26,7 @@ states:
     opens:
       fire: {at: fire, within: 12 days, silence: agrees, when: data.goods == 'fuel', with: {question: application, about: trader, goods: goods}}
       main_road: {at: head@roads, within: 1 month}
-    moves:
+    transitions:
       answered: {title: Đủ ý kiến | Answered, after: all children, choose: [{when: children.fire.state == 'objected', to: refused}, {to: granted}]}
   granted: {title: Đã cấp | Granted, outcome: done, national_status: 10}
   refused: {title: Từ chối | Refused, outcome: refused, national_status: 8}

@@ -44,19 +44,19 @@ type ListParams struct {
 	ResultOverdue bool     `query:"result_overdue" doc:"Only cases that are past the applicant's due date"`
 	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue or step late"`
 	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
-	Circulating   bool     `query:"circulating" doc:"Only open cases that are in a loop"`
-	FirstPromise  string   `query:"promise" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose first promise has this status"`
+	Looping       bool     `query:"looping" doc:"Only open cases that are in a loop"`
+	OriginalDue   string   `query:"original_due" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose first promise has this status"`
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
 	OnTimeIn      string   `query:"on_time_in" maxLength:"18" doc:"Only applications that got their result, or ended, on time in this period"`
 	PassedIn      string   `query:"passed_in" maxLength:"18" doc:"Only cases received in this period that were passed round"`
 	Explained     bool     `query:"explained" doc:"With passed_in, the cases whose answers were accepted instead"`
-	ExcessIn      string   `query:"excess_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
-	Charged       string   `query:"charged" maxLength:"128" doc:"Narrows a figure of the overview to this unit or, with excess_in, to this officer, which needs the right to their work log"`
-	Step          string   `query:"step" maxLength:"64" doc:"With excess_in or worked_in: count only this step"`
+	OverrunIn     string   `query:"overrun_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
+	Charged       string   `query:"charged" maxLength:"128" doc:"Narrows a figure of the overview to this unit or, with overrun_in, to this officer, which needs the right to their work log"`
+	Step          string   `query:"step" maxLength:"64" doc:"With overrun_in or worked_in: count only this step"`
 	States        []string `query:"states" maxItems:"200" doc:"Only cases in one of these states"`
 	Unassigned    bool     `query:"unassigned" doc:"Only cases that no officer holds; with charged, only excess of the unit itself"`
 	OtherWaits    bool     `query:"other_waits" doc:"Only cases that wait for anything but an outside body"`
-	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with excess_in, only its excess"`
+	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with overrun_in, only its excess"`
 	StepLate      bool     `query:"step_late" doc:"Only cases that are step late, but not overdue"`
 	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
 	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only cases that were pending at the end of this period"`

@@ -19,11 +19,11 @@ type Problem struct {
 
 	RequestID string `json:"request_id" doc:"The id of the request in the server's log; every response has it in the header X-Request-Id"`
 
-	Names   []string          `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, timers, units"`
-	Args    map[string]string `json:"args,omitempty" doc:"The details of a refusal, under keys that are fixed for each code, so that a program can write its own message"`
-	Allowed []string          `json:"allowed,omitempty" doc:"The events that are possible now"`
-	Since   []view.Entry      `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
-	Faults  []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input"`
+	Names       []string          `json:"names,omitempty" doc:"The names that the detail refers to: fields, documents, timers, units"`
+	Args        map[string]string `json:"args,omitempty" doc:"The details of a refusal, under keys that are fixed for each code, so that a program can write its own message"`
+	Allowed     []string          `json:"allowed,omitempty" doc:"The events that are possible now"`
+	Since       []view.Entry      `json:"since,omitempty" doc:"The entries that the caller has not seen, if someone else changed the case first"`
+	FieldErrors []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input"`
 
 	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position at which the client's copy of the log is known to match the server's"`
 	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, to resume after"`

@@ -9,12 +9,12 @@ form.onsubmit = async (event) => {
   list.replaceChildren();
   for (const { id } of (await must(api.GET("/mine"))).cases) {
     const c = await must(api.GET("/cases/{case}", { params: { path: { case: id } } }));
-    const move = c.next.find((o) => o.possible), row = document.createElement("li"), button = document.createElement("button");
-    if (!move) continue;
-    button.textContent = move.title;
+    const transition = c.next.find((o) => o.possible), row = document.createElement("li"), button = document.createElement("button");
+    if (!transition) continue;
+    button.textContent = transition.title;
     button.onclick = async () => {
-      const { data, error } = await api.POST("/cases/{case}/commands", { params: asRead(c), body: { event: move.event } });
-      output.value = data ? `${data.application.key} is now with ${data.holder?.unit_title}` : error.detail;
+      const { data, error } = await api.POST("/cases/{case}/commands", { params: asRead(c), body: { event: transition.event } });
+      output.value = data ? `${data.application.key} is now with ${data.assignee?.unit_title}` : error.detail;
     };
     row.append(`${c.application.key}: ${c.subject} `, button);
     list.append(row);

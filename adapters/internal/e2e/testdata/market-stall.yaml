@@ -34,6 +34,6 @@ states:
     owner: one_stop
     duty: Check it
     within: 2 working days
-    moves:
+    transitions:
       grant: {title: Grant, issues: result, to: granted}
   granted: {title: Granted, outcome: done}

@@ -19,8 +19,8 @@ import (
 
 // closeDays closes the office on one day or on several in a row, all day or for one session.
 func (c *change) closeDays() error {
-	c.title = c.Say("Close a day")
-	c.lead = c.Say("The due dates of open cases are recalculated.")
+	c.title = c.Tr("Close a day")
+	c.lead = c.Tr("The due dates of open cases are recalculated.")
 
 	closure, first := c.askClosure()
 	// With a mistyped year, the loop below could add a closure for each of thousands of days.
@@ -40,19 +40,19 @@ func (c *change) closeDays() error {
 
 // askClosure asks for the days, the hours and the reason of a closure. first is the input for its first day.
 func (c *change) askClosure() (closure admin.Closure, first *forms.Input) {
-	first = c.Ask("date", "date", c.Say("Date"), "").Required()
-	last := c.Ask("to", "date", c.Say("Last day"), "").WithHint(c.Say("If there are several."))
+	first = c.Ask("date", "date", c.Tr("Date"), "").Required()
+	last := c.Ask("to", "date", c.Tr("Last day"), "").WithHint(c.Tr("If there are several."))
 	closure.From = first.Date()
 	closure.To = cmp.Or(last.Date(), closure.From)
 	if !isClosablePeriod(closure.From, closure.To) {
 		last.Refuse("The last day must follow the first, by at most %d days.", admin.MaxClosedDays)
 	}
 
-	hours := c.Choose("hours", c.Say("Hours"), "", c.Say("All day"), c.openingHours())
+	hours := c.Choose("hours", c.Tr("Hours"), "", c.Tr("All day"), c.openingHours())
 	if span, ok := calendar.ParseSession(hours.Value()); ok { // "All day" is empty, and gives a closure without hours
 		closure.Hours = []calendar.Session{span}
 	}
-	closure.Reason = c.Ask("reason", "text", c.Say("Reason"), "").Required().Title(i18n.Text{})
+	closure.Reason = c.Ask("reason", "text", c.Tr("Reason"), "").Required().Title(i18n.Text{})
 	return closure, first
 }
 
@@ -88,8 +88,8 @@ func (c *change) reopenDay() error {
 		return errGone
 	}
 
-	c.title = c.Say("Open %s again", c.Cal.Zone().FormatDate(day))
-	c.lead = c.Say("The due dates of open cases may move earlier.")
+	c.title = c.Tr("Open %s again", c.Cal.Zone().FormatDate(day))
+	c.lead = c.Tr("The due dates of open cases may move earlier.")
 	c.file.Closures = slices.Delete(c.file.Closures, i, i+1)
 	return nil
 }
@@ -123,22 +123,22 @@ func (c *change) editYear() error {
 	var swaps []string
 	for _, day := range worked {
 		if day.Date.Year() == year {
-			swaps = append(swaps, c.Say("%s instead of %s", zone.FormatDate(day.Date), zone.FormatDate(day.For)))
+			swaps = append(swaps, c.Tr("%s instead of %s", zone.FormatDate(day.Date), zone.FormatDate(day.For)))
 		}
 	}
 
-	c.title = c.Say("Days off of %d", year)
-	c.lead = c.Say("The common calendar has this year's holidays. List only additional days off.")
+	c.title = c.Tr("Days off of %d", year)
+	c.lead = c.Tr("The common calendar has this year's holidays. List only additional days off.")
 	// In an announced year the file has all the holidays, and not just additions to the common calendar.
 	if slices.Contains(file.Announced, year) {
-		c.lead = c.Say("Make this match the official announcement. Office hours do not change.")
+		c.lead = c.Tr("Make this match the official announcement. Office hours do not change.")
 	}
 
 	february := func(day int) string { return zone.FormatDate(calendar.DateOf(year, time.February, day)) }
-	off := c.AskLines("closed", c.Say("Days off"), formatClosures(closed, c.Lang, zone)).
-		WithHint(c.Say("One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
-	swapped := c.AskLines("worked", c.Say("Days worked by swap"), strings.Join(swaps, "\n")).
-		WithHint(c.Say("One day on each line, like: %s instead of %s", february(20), february(19)))
+	off := c.AskLines("closed", c.Tr("Days off"), formatClosures(closed, c.Lang, zone)).
+		WithHint(c.Tr("One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
+	swapped := c.AskLines("worked", c.Tr("Days worked by swap"), strings.Join(swaps, "\n")).
+		WithHint(c.Tr("One day on each line, like: %s instead of %s", february(20), february(19)))
 
 	// The answers replace what the file has for the year, except the closures of part of a day. The days off come
 	// first, because readSwaps looks them up.

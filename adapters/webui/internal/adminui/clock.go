@@ -30,7 +30,7 @@ func ShowClock(req *ui.Request) error {
 }
 
 func renderClock(req *ui.Request, status int, notice *ui.Banner) error {
-	p := clockPage{req.NewLayout(req.Say("Confirm the date and time"), ""), req.R.PostForm.Get("now"), notice}
+	p := clockPage{req.NewLayout(req.Tr("Confirm the date and time"), ""), req.R.PostForm.Get("now"), notice}
 	p.MayConfirmClock = false // this is the page
 	return req.Render(status, "adminui/clock.html", p)
 }

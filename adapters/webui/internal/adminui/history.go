@@ -57,7 +57,7 @@ func (a *Administration) history(n int, before int64) (history, error) {
 	}
 
 	// The changes come oldest first, so the rows are taken from the end.
-	remaining := slices.DeleteFunc(doc.Changes, func(ch adminview.RegisterChange) bool {
+	remaining := slices.DeleteFunc(doc.Changes, func(ch adminview.ConfigLogChange) bool {
 		isOnNewerPage := before > 0 && ch.Position >= before
 		return ch.Kind == "list" || isOnNewerPage
 	})
@@ -80,7 +80,7 @@ func (a *Administration) history(n int, before int64) (history, error) {
 
 // cutLastEdit cuts off the changes at the end that one person made at one time, and returns their lines.
 // changes must not be empty.
-func cutLastEdit(changes []adminview.RegisterChange) (earlier []adminview.RegisterChange, lines []string) {
+func cutLastEdit(changes []adminview.ConfigLogChange) (earlier []adminview.ConfigLogChange, lines []string) {
 	last := changes[len(changes)-1]
 	start := len(changes) - 1
 	for start > 0 && changes[start-1].At.Equal(last.At) && changes[start-1].By == last.By {
@@ -108,7 +108,7 @@ func (a *Administration) ShowHistory() error {
 	}
 
 	return a.Render(http.StatusOK, "adminui/history.html", historyPage{
-		Layout:  a.NewLayout(a.Say("History of changes"), ""),
+		Layout:  a.NewLayout(a.Tr("History of changes"), ""),
 		Ward:    a.district.Title,
 		History: rows,
 	})

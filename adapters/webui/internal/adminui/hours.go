@@ -18,15 +18,15 @@ var daysOfWeek = []time.Weekday{
 
 // editHours takes the hours of each day of the week. The form cannot express a season, so those hours stay as they are.
 func (c *change) editHours() error {
-	c.title = c.Say("Office hours")
-	c.lead = c.Say("Write the hours like 07:30-11:30, 13:30-17:00, and leave a closed day empty. The due dates of open cases are recalculated.")
-	c.lead += " " + c.Say("The new hours apply from tomorrow, or from the date that you choose. Earlier days keep their hours.")
+	c.title = c.Tr("Office hours")
+	c.lead = c.Tr("Write the hours like 07:30-11:30, 13:30-17:00, and leave a closed day empty. The due dates of open cases are recalculated.")
+	c.lead += " " + c.Tr("The new hours apply from tomorrow, or from the date that you choose. Earlier days keep their hours.")
 
 	inForce := c.Cal.Data()
 	// Sessions are the hours of the working days, and Counter those in which the counter opens on a weekly day of rest.
 	yearRound, seasonal := splitSeasons(slices.Concat(inForce.Sessions, inForce.Counter))
 	if len(seasonal) > 0 {
-		c.lead += " " + c.Say("Some seasons have hours of their own, which only the district file can change.")
+		c.lead += " " + c.Tr("Some seasons have hours of their own, which only the district file can change.")
 	}
 
 	var answered []calendar.Sessions
@@ -121,7 +121,7 @@ func (a *Administration) hoursRow() adminRow {
 	}
 
 	return adminRow{
-		Title:   a.Say("Office hours"),
+		Title:   a.Tr("Office hours"),
 		Detail:  strings.Join(hours, "; "),
 		Actions: []link{a.link("Edit", "/admin/hours")},
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/adapters/internal/web"
-	"github.com/motcua/motcua/adapters/memberbook"
+	"github.com/motcua/motcua/adapters/memberimport"
 	"github.com/motcua/motcua/adapters/webui/internal/catalogue"
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
@@ -46,9 +46,9 @@ type uninvitedDistrict struct {
 
 func (a *Administration) memberSection() adminSection {
 	return adminSection{
-		Title:   a.Say("Wards and departments"),
+		Title:   a.Tr("Wards and departments"),
 		Actions: []link{a.link("Upload a workbook", "/admin/members")},
-		Rows:    []adminRow{{Detail: a.Say("Add districts with their staff, and invite their administrators.")}},
+		Rows:    []adminRow{{Detail: a.Tr("Add districts with their staff, and invite their administrators.")}},
 	}
 }
 
@@ -62,7 +62,7 @@ func (a *Administration) renderMembers(status int, notice *ui.Banner, result *ca
 	}
 
 	page := membersPage{
-		adminLayout:  a.newAdminLayout(a.Say("Wards and departments")),
+		adminLayout:  a.newAdminLayout(a.Tr("Wards and departments")),
 		memberSurvey: survey,
 		Action:       a.url("/admin/members"),
 		BlankURL:     a.url("/admin/members.xlsx"),
@@ -136,7 +136,7 @@ func (a *Administration) LoadMembers() error {
 		return a.renderMembers(status, notice, nil)
 	}
 
-	loader := memberbook.Loader{
+	loader := memberimport.Loader{
 		Engine:   a.Engine,
 		Client:   a.Request.Client,
 		Province: a.file.District,
@@ -147,11 +147,11 @@ func (a *Administration) LoadMembers() error {
 	case err == nil:
 		part := catalogue.NewEffectPart(a.Request, result)
 		changed := slices.DeleteFunc(result.Districts, func(d admin.DistrictEffect) bool { return d.Records == 0 })
-		text := a.Say("The workbook is loaded: %d {district was|districts were} added or changed.", len(changed))
+		text := a.Tr("The workbook is loaded: %d {district was|districts were} added or changed.", len(changed))
 		return a.renderMembers(http.StatusOK, &ui.Banner{Text: text, Lines: notes.Lines(a.Lang)}, part)
 	case len(result.Districts) > 0: // the error page would not say how far the load has come
 		a.LogFailure("a workbook was interrupted", err)
-		text := a.Say("The load stopped after %d {district|districts}. Upload the same workbook again to load the rest.",
+		text := a.Tr("The load stopped after %d {district|districts}. Upload the same workbook again to load the rest.",
 			len(result.Districts))
 		return a.renderMembers(http.StatusServiceUnavailable, &ui.Banner{Text: text, IsError: true}, nil)
 	case errors.Is(err, errs.ErrInvalid):
@@ -193,7 +193,7 @@ func (a *Administration) DownloadBlankBook() error {
 	}
 	a.W.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
 	a.W.Header().Set("Content-Disposition", `attachment; filename="`+a.file.District+`.xlsx"`)
-	return memberbook.WriteBlank(a.W, a.file.Wards, a.Lang)
+	return memberimport.WriteBlank(a.W, a.file.Wards, a.Lang)
 }
 
 // InviteAdministrators prints a slip for each administrator of the districts that are waiting.
@@ -204,7 +204,7 @@ func (a *Administration) InviteAdministrators() error {
 	}
 
 	a.W.Header().Set("Cache-Control", "no-store") // printSlips sets it too late if progress is shown
-	report := a.ShowProgress(a.Say("Invitations"))
+	report := a.ShowProgress(a.Tr("Invitations"))
 	var all []invitationSlip
 	for i, district := range survey.Waiting {
 		slips, err := a.issueSlips(district.id, district.administrators)

@@ -18,11 +18,11 @@ func (a *Administration) describeProvince(page *adminPage, districts []view.Choi
 	page.Runs = len(runs)
 
 	office := a.wardSection()
-	office.Title = a.Say("The province")
+	office.Title = a.Tr("The province")
 	staff := a.staffSection()
-	staff.Title = a.Say("The province's own staff")
+	staff.Title = a.Tr("The province's own staff")
 	units := a.unitSection()
-	units.Title = a.Say("The province's own units")
+	units.Title = a.Tr("The province's own units")
 	page.Columns = [2][]adminSection{
 		{a.memberSection(), a.procedureSection(runs), a.calendarSection()},
 		{office, staff, units, a.serverSection()},

@@ -38,8 +38,8 @@ func (a *Administration) leaveToProvince(sections []adminSection) []adminSection
 		}
 	}
 
-	note := adminRow{Detail: a.Say("The province's administrator decides the procedures, the standard units, the office hours and the days off, also after a storm. The district manages its staff and their absences.")}
-	return slices.Insert(sections, 0, adminSection{Title: a.Say("The province's standard"), Rows: []adminRow{note}})
+	note := adminRow{Detail: a.Tr("The province's administrator decides the procedures, the standard units, the office hours and the days off, also after a storm. The district manages its staff and their absences.")}
+	return slices.Insert(sections, 0, adminSection{Title: a.Tr("The province's standard"), Rows: []adminRow{note}})
 }
 
 // isStandardUnit reports whether the province has given a unit to the district.

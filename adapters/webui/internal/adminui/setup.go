@@ -41,8 +41,8 @@ type setupPage struct {
 	Hours, Saturday    *forms.Input
 	Contact            []*forms.Input // of the desk
 	Staff              []staffMember
-	Skipped            forms.FaultList[string] // pasted rows that were not understood
-	Repeated           forms.FaultList[string] // the names in pasted rows that were taken only once
+	Skipped            forms.DiagnosticList[string] // pasted rows that were not understood
+	Repeated           forms.DiagnosticList[string] // the names in pasted rows that were taken only once
 	Units              []setupUnit
 	Chair              *forms.Input
 	Procedures         *forms.Input
@@ -100,7 +100,7 @@ func SetUp(req *ui.Request) error {
 	}
 	form.Client = client.InLanguage(req.Lang)
 	form.page = setupPage{
-		Layout: req.NewPublicLayout(req.Say("Set up")),
+		Layout: req.NewPublicLayout(req.Tr("Set up")),
 		Action: ui.BuildURL("/setup", url.Values{"link": {form.link}, "attempt": {form.attempt}}),
 	}
 
@@ -171,7 +171,7 @@ func (s *setup) askEverything() (administrator string, err error) {
 // askWard asks for the name and the code of the ward.
 func (s *setup) askWard() {
 	//i18n:keep sample
-	name := s.Ask("ward", "text", s.Say("Name on receipts"), "").WithHint(s.Say("Such as: Phường An Hòa")).Required()
+	name := s.Ask("ward", "text", s.Tr("Name on receipts"), "").WithHint(s.Tr("Such as: Phường An Hòa")).Required()
 	s.setName(name)
 	s.page.Ward = name
 	s.page.Code = s.askCode()
@@ -196,8 +196,8 @@ const maxStaff = 500
 
 // askStaff adds the pasted rows to those that the form has kept, and puts them into the file.
 func (s *setup) askStaff() {
-	in := s.Ask("pasted", "long", s.Say("Paste from a spreadsheet"), "")
-	in.WithHint(s.Say("Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
+	in := s.Ask("pasted", "long", s.Tr("Paste from a spreadsheet"), "")
+	in.WithHint(s.Tr("Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
 	in.Values = nil // the pasted rows move into the table
 
 	rows := s.keptRows()
@@ -229,8 +229,8 @@ func (s *setup) askStaff() {
 	s.checkCells()
 
 	s.page.Pasted = in
-	s.page.Skipped = forms.NewFaultList(skipped)
-	s.page.Repeated = forms.NewFaultList(repeated)
+	s.page.Skipped = forms.NewDiagnosticList(skipped)
+	s.page.Repeated = forms.NewDiagnosticList(repeated)
 	s.page.Staff = s.staff
 }
 
@@ -279,21 +279,21 @@ func (s *setup) mergeUnits(rows []staffRow) {
 
 // checkCells marks the cells for which the district's file would be refused.
 func (s *setup) checkCells() {
-	faults := source.District("", setupFile(s.file).Text).Faults()
+	diags := source.District("", setupFile(s.file).Text).Diagnostics()
 	for i := range s.staff {
 		m := &s.staff[i]
 		if !isPersonName(m.Name) {
-			m.NameProblem = s.Say("Enter a name, in letters only.")
+			m.NameProblem = s.Tr("Enter a name, in letters only.")
 		}
-		if slices.ContainsFunc(faults, func(f source.Fault) bool { return strings.HasSuffix(f.Path, "."+m.Login+".email") }) {
-			m.EmailProblem = s.Say("Write it like name@office.example, or leave it empty.")
+		if slices.ContainsFunc(diags, func(f source.Diagnostic) bool { return strings.HasSuffix(f.Path, "."+m.Login+".email") }) {
+			m.EmailProblem = s.Tr("Write it like name@office.example, or leave it empty.")
 		}
 	}
 }
 
 // unitTitle returns the title of the unit that a cell names.
 func (s *setup) unitTitle(cell string) string {
-	return cmp.Or(strings.ReplaceAll(cell, "|", "/"), s.Say("Office"))
+	return cmp.Or(strings.ReplaceAll(cell, "|", "/"), s.Tr("Office"))
 }
 
 // unitID returns the id of the unit that a cell names.
@@ -355,7 +355,7 @@ func (s *setup) askUnits() {
 		unit := &s.file.Units[i]
 		members, likely := s.people(unit.ID, headPost)
 		row := setupUnit{Title: unit.Title.VI, Size: len(members)}
-		row.Head = s.Choose("head."+unit.ID, s.Say("Head"), likely, s.Say("Nobody yet"), members)
+		row.Head = s.Choose("head."+unit.ID, s.Tr("Head"), likely, s.Tr("Nobody yet"), members)
 		unit.Head = row.Head.Value()
 
 		for _, other := range s.file.Units {
@@ -381,7 +381,7 @@ const noChair = "no chair"
 // askChair asks who the chair is. A ward must answer, because the chair oversees all units.
 func (s *setup) askChair() {
 	choices, likely := s.people("", chairPost)
-	choices = append(choices, view.Choice{Value: noChair, Title: s.Say("Not in this list")})
+	choices = append(choices, view.Choice{Value: noChair, Title: s.Tr("Not in this list")})
 	s.page.Chair = s.chooseChair(likely, "", choices).Required()
 	if chair := s.page.Chair.Value(); chair != "" && chair != noChair {
 		s.putUnder(chair)
@@ -391,8 +391,8 @@ func (s *setup) askChair() {
 // askAdministrator asks who of the staff the user is, and returns their id, or "".
 func (s *setup) askAdministrator() string {
 	all, _ := s.people("", chairPost)
-	in := s.Choose("administrator", s.Say("Who are you?"), "", "", all).Required()
-	s.page.Administrator = in.WithHint(s.Say("You become the administrator. Have a phone with an authenticator app at hand."))
+	in := s.Choose("administrator", s.Tr("Who are you?"), "", "", all).Required()
+	s.page.Administrator = in.WithHint(s.Tr("You become the administrator. Have a phone with an authenticator app at hand."))
 	if i := slices.IndexFunc(s.staff, func(m staffMember) bool { return m.Login == in.Value() }); i >= 0 {
 		s.file.SetPost(s.staff[i].unit, in.Value(), []string{organisation.Administrator})
 	}
@@ -456,14 +456,14 @@ func (s *setup) completeStaff() {
 			return other.Name == member.Name && other.Login != member.Login
 		})
 		if hasNamesake {
-			remarks = append(remarks, s.Say("duplicate name: if it is one person, remove a row"))
+			remarks = append(remarks, s.Tr("duplicate name: if it is one person, remove a row"))
 		}
 
 		hasRole := slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(member.Login) })
 		if !hasRole {
 			s.file.SetPost(member.unit, member.Login, []string{organisation.ListReader})
 			if len(s.page.Roles) > 0 { // until roles are asked for, nearly every row would get this remark
-				remarks = append(remarks, s.Say("has no role in any procedure; can only read"))
+				remarks = append(remarks, s.Tr("has no role in any procedure; can only read"))
 			}
 		}
 		member.Remark = strings.Join(remarks, "; ")

@@ -24,14 +24,14 @@ const (
 // askHours asks for the office hours, which become the file's first sessions, and when the counter is open on
 // Saturdays.
 func (s *setup) askHours() {
-	s.page.Hours = s.Ask("hours", "text", s.Say("Office hours"), suggestedHours).Required()
-	s.page.Hours.WithHint(s.Say("Monday to Friday. Time limits count these hours."))
+	s.page.Hours = s.Ask("hours", "text", s.Tr("Office hours"), suggestedHours).Required()
+	s.page.Hours.WithHint(s.Tr("Monday to Friday. Time limits count these hours."))
 	if hours := s.page.Hours.Hours(); hours != nil {
 		s.file.Sessions = append(s.file.Sessions, calendar.Sessions{Days: mondayToFriday, Hours: hours})
 	}
 
-	s.page.Saturday = s.Ask("saturday", "text", s.Say("Counter hours on Saturday"), "")
-	s.page.Saturday.WithHint(s.Say("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
+	s.page.Saturday = s.Ask("saturday", "text", s.Tr("Counter hours on Saturday"), "")
+	s.page.Saturday.WithHint(s.Tr("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
 	if hours := s.page.Saturday.Hours(); hours != nil {
 		s.file.Sessions = append(s.file.Sessions, calendar.Sessions{Days: 1 << time.Saturday, Hours: hours})
 	}
@@ -39,9 +39,9 @@ func (s *setup) askHours() {
 
 // askContact asks how applicants reach the desk. It must follow the roles, which say where the desk is.
 func (s *setup) askContact() {
-	phone := s.Ask("phone", "tel", s.Say("The desk's telephone"), "").WithHint(s.Say("Applicants see it."))
-	address := s.Ask("address", "text", s.Say("The desk's address"), "").WithHint(s.Say("Applicants see it."))
-	email := s.Ask("email", "email", s.Say("The desk's e-mail"), "").WithHint(s.Say("Applicants' replies go there."))
+	phone := s.Ask("phone", "tel", s.Tr("The desk's telephone"), "").WithHint(s.Tr("Applicants see it."))
+	address := s.Ask("address", "text", s.Tr("The desk's address"), "").WithHint(s.Tr("Applicants see it."))
+	email := s.Ask("email", "email", s.Tr("The desk's e-mail"), "").WithHint(s.Tr("Applicants' replies go there."))
 	s.page.Contact = []*forms.Input{phone, address, email}
 
 	for _, unit := range s.deskUnits() {
@@ -49,8 +49,8 @@ func (s *setup) askContact() {
 		unit.Address = address.Value()
 		unit.Email = email.Value()
 
-		isAboutEmail := func(fault source.Fault) bool { return fault.Path == "units."+unit.ID+".email" }
-		if slices.ContainsFunc(source.District("", setupFile(s.file).Text).Faults(), isAboutEmail) {
+		isAboutEmail := func(diag source.Diagnostic) bool { return diag.Path == "units."+unit.ID+".email" }
+		if slices.ContainsFunc(source.District("", setupFile(s.file).Text).Diagnostics(), isAboutEmail) {
 			email.Refuse("Write it like name@office.example, or leave it empty.")
 		}
 	}

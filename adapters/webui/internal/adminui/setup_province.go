@@ -20,9 +20,9 @@ type provinceSetupPage struct {
 // so that they can sign in and repeat a load that was interrupted.
 func (s *setup) setUpProvince() error {
 	s.file = source.District("", catalogue.ProvinceStarter).File
-	name := s.Ask("title", "text", s.Say("Name of the province"), "")
+	name := s.Ask("title", "text", s.Tr("Name of the province"), "")
 	//i18n:keep sample
-	s.setName(name.WithHint(s.Say("Such as: Tỉnh Nghệ An")).Required())
+	s.setName(name.WithHint(s.Tr("Such as: Tỉnh Nghệ An")).Required())
 	s.file.Province = s.file.District
 	administrator := s.askProvinceAdministrator()
 
@@ -48,8 +48,8 @@ func (s *setup) setUpProvince() error {
 
 // askProvinceAdministrator asks who the user is, makes them administrator and auditor, and returns their id.
 func (s *setup) askProvinceAdministrator() string {
-	name := s.Ask("name", "text", s.Say("Your full name"), "").Required()
-	login := s.Ask("login", "text", s.Say("Your login"), "").Required()
+	name := s.Ask("name", "text", s.Tr("Your full name"), "").Required()
+	login := s.Ask("login", "text", s.Tr("Your login"), "").Required()
 	id := login.Value()
 
 	s.file.SetPost(s.file.Units[0].ID, id, []string{organisation.Administrator, organisation.Auditor})

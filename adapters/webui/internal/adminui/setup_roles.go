@@ -70,13 +70,13 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 // their own, and so have their own roles. A second officer is taken to be needed if a state of the role has a move that
 // excludes somebody.
 func staffNeededFor(definition *procedure.Definition, role string) (needsPerson, needsTwo bool) {
-	excludesSomebody := func(move procedure.MoveDef) bool { return len(move.NotBy) > 0 }
+	excludesSomebody := func(transition procedure.TransitionDef) bool { return len(transition.NotBy) > 0 }
 
 	var owns, receives, answers bool
 	for _, state := range definition.States {
 		if state.Owner == role {
 			owns = true
-			needsTwo = needsTwo || slices.ContainsFunc(state.Moves, excludesSomebody)
+			needsTwo = needsTwo || slices.ContainsFunc(state.Transitions, excludesSomebody)
 		}
 		receives = receives || state.At == role
 		for _, child := range state.Opens {
@@ -122,10 +122,10 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 		}
 
 		// A role whose unit just receives child cases may need no officer. It is then offered units and no posts.
-		label := c.Say("Which unit is «%s»?", role.Title.In(c.Lang))
+		label := c.Tr("Which unit is «%s»?", role.Title.In(c.Lang))
 		choices := units
 		if role.needsPerson {
-			label = c.Say("Who is «%s»?", role.Title.In(c.Lang))
+			label = c.Tr("Who is «%s»?", role.Title.In(c.Lang))
 			choices = slices.Concat(c.wholeUnits(), posts)
 		}
 		if !role.needsUnit { // it names another office, for which the desk can act, so an answer is optional
@@ -163,7 +163,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 
 // askOffice asks whether an office is one of the district's own units. Without an answer it stays unbound.
 func (c *change) askOffice(role neededRole, label string, choices []view.Choice) {
-	in := c.Choose("role."+role.Name, label, "", c.Say("Another body; the desk records its answers"), choices)
+	in := c.Choose("role."+role.Name, label, "", c.Tr("Another body; the desk records its answers"), choices)
 	in.WithHint(c.someOf(role.procedures))
 	if answer := in.Value(); answer != "" {
 		c.giveRole(role, answer)
@@ -222,10 +222,10 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 		named = roles[i]
 	}
 
-	label := c.Say("Which unit has «%s»?", named.Title.In(c.Lang))
+	label := c.Tr("Which unit has «%s»?", named.Title.In(c.Lang))
 	suggestion := suggest(neededRole{Named: procedure.Named{Name: body}})
 	in := c.Choose("role."+body, label, suggestion, "", units).Required()
-	in.WithHint(c.Say("Its head gets the rank of head, the others that of officer"))
+	in.WithHint(c.Tr("Its head gets the rank of head, the others that of officer"))
 
 	unit := in.Value()
 	if unit != "" && unit != ui.OutsideUnit {
@@ -258,7 +258,7 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 		}
 
 		// No default gives the rank of a signer or a clerk, and the unit may lack a head or other officers.
-		label := c.Say("Who is «%s»?", role.Title.In(c.Lang))
+		label := c.Tr("Who is «%s»?", role.Title.In(c.Lang))
 		in := c.Choose("role."+role.Name, label, "", "", c.posts()).WithHint(c.someOf(role.procedures)).Required()
 		if in.Value() != "" {
 			c.addRank(unit.ID, officerOf(in.Value()), rank)
@@ -307,7 +307,7 @@ func (c *change) addRole(unit, officer, role string) {
 func (c *change) wholeUnits() (choices []view.Choice) {
 	for _, choice := range c.units(ui.OutsideUnit) {
 		if n := len(c.file.Unit(choice.Value).Officers); n > 1 {
-			choices = append(choices, view.Choice{Value: choice.Value, Title: c.Say("%s: all %d", choice.Title, n)})
+			choices = append(choices, view.Choice{Value: choice.Value, Title: c.Tr("%s: all %d", choice.Title, n)})
 		}
 	}
 	return choices
@@ -376,11 +376,11 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	staff := len(unit.Officers) // before the answers add to them
 	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
-		askOfficer(ui.OutsideUnit, c.Say("Who enters the answers of outside bodies?"),
-			c.Say("Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
+		askOfficer(ui.OutsideUnit, c.Tr("Who enters the answers of outside bodies?"),
+			c.Tr("Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
 	}
 	if staff < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
-		askOfficer(outsideSecond, c.Say("Second person"), c.Say("Some steps must be entered by a second person."))
+		askOfficer(outsideSecond, c.Tr("Second person"), c.Tr("Some steps must be entered by a second person."))
 	}
 
 	for _, role := range roles {

@@ -29,13 +29,13 @@ func (a *Administration) CloseDistricts() error {
 
 	c := &change{Administration: a, Inputs: form}
 	closure, _ := c.askClosure()
-	picker := c.Tick("districts", a.Say("Which districts are closed?"), nil, others).Required()
+	picker := c.Tick("districts", a.Tr("Which districts are closed?"), nil, others).Required()
 	picker.Kind = "districts"
 	closure.Districts = picker.Values
 
 	page := &changePage{
-		adminLayout: a.newAdminLayout(a.Say("Close several districts")),
-		Lead:        a.Say("The due dates of open cases are recalculated."),
+		adminLayout: a.newAdminLayout(a.Tr("Close several districts")),
+		Lead:        a.Tr("The due dates of open cases are recalculated."),
 		Action:      a.R.URL.RequestURI(),
 		Inputs:      c.All,
 	}

@@ -56,7 +56,7 @@ func ShowTrust(req *ui.Request) error {
 	if req.Root == nil {
 		return errNoRoot
 	}
-	page := trustPage{Layout: req.NewPublicLayout(req.Say("Install the certificate")), trust: newTrust(req)}
+	page := trustPage{Layout: req.NewPublicLayout(req.Tr("Install the certificate")), trust: newTrust(req)}
 	return req.Render(http.StatusOK, "adminui/trust.html", page)
 }
 

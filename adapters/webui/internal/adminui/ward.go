@@ -14,13 +14,13 @@ import (
 
 // editWard changes the ward's name, its code and its chair.
 func (c *change) editWard() error {
-	c.title = c.Say("Name, code and chair")
-	name := c.Ask("ward", "text", c.Say("Name on receipts"), c.file.Title.In(c.Lang)).Required()
+	c.title = c.Tr("Name, code and chair")
+	name := c.Ask("ward", "text", c.Tr("Name on receipts"), c.file.Title.In(c.Lang)).Required()
 	c.file.Title = name.Title(c.file.Title)
 	c.askCode()
 
 	current := ui.Deref(c.topUnit()).Head
-	if chair := c.chooseChair(current, c.Say("Nobody yet"), c.officers()).Value(); chair != current {
+	if chair := c.chooseChair(current, c.Tr("Nobody yet"), c.officers()).Value(); chair != current {
 		c.putUnder(chair)
 	}
 
@@ -30,10 +30,10 @@ func (c *change) editWard() error {
 
 // askCode asks for the code with which the numbers of new cases begin.
 func (c *change) askCode() *forms.Input {
-	in := c.Ask("code", "text", c.Say("The office's code"), c.file.Code)
-	in.WithHint(c.Say("If any; case numbers begin with it, as in H99.12.07"))
+	in := c.Ask("code", "text", c.Tr("The office's code"), c.file.Code)
+	in.WithHint(c.Tr("If any; case numbers begin with it, as in H99.12.07"))
 	c.file.Code = strings.ToUpper(in.Value())
-	if slices.ContainsFunc(c.file.Check(), func(f organisation.Fault) bool { return f.Path == "code" }) {
+	if slices.ContainsFunc(c.file.Check(), func(f organisation.Diagnostic) bool { return f.Path == "code" }) {
 		in.Refuse("A code has only letters, digits, and dots between them.")
 	}
 	return in
@@ -41,8 +41,8 @@ func (c *change) askCode() *forms.Input {
 
 // chooseChair asks who the chair is. none is the title of the empty choice.
 func (c *change) chooseChair(current, none string, people []view.Choice) *forms.Input {
-	return c.Choose("chair", c.Say("Who is the chair?"), current, none, people).WithHint(
-		c.Say("The chair can read, chase and reassign the cases of all units."))
+	return c.Choose("chair", c.Tr("Who is the chair?"), current, none, people).WithHint(
+		c.Tr("The chair can read, chase and reassign the cases of all units."))
 }
 
 // committeeUnit is the id of the unit above all others, if the staff list names no such unit.

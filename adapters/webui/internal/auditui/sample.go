@@ -75,12 +75,12 @@ func ShowSample(req *ui.Request) error {
 
 	firstDay := zone.Format(query.Opened.From, "{date}")
 	lastDay := zone.Format(query.Opened.Until.Add(-calendar.Tick), "{date}") // Until is not part of the range
-	page := caselist.Page{Layout: req.NewLayout(req.Say("A sample of cases"), "/audit")}
+	page := caselist.Page{Layout: req.NewLayout(req.Tr("A sample of cases"), "/audit")}
 	for i := range found.Cases {
 		page.Rows = append(page.Rows, caselist.NewRow(req, &found.Cases[i]))
 	}
-	page.Count = req.Say("%d {case|cases}", len(page.Rows))
-	page.Heading = req.Say("%s; only cases opened from %s to %s",
+	page.Count = req.Tr("%d {case|cases}", len(page.Rows))
+	page.Heading = req.Tr("%s; only cases opened from %s to %s",
 		found.Sample.Message().In(req.Lang), firstDay, lastDay)
 	return req.Render(http.StatusOK, "caselist/list.html", page)
 }

@@ -42,7 +42,7 @@ func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture 
 
 // isLateOrPassedRound reports whether the picture of a case is worth the room that it takes from the work.
 func isLateOrPassedRound(c *view.CaseDetail) bool {
-	isLate := c.AnyOverdue || c.Timeline.IsOverdue || len(ui.Deref(c.Account).Shares) > 0
+	isLate := c.AnyOverdue || c.Timeline.IsOverdue || len(ui.Deref(c.Breakdown).Shares) > 0
 	isPassing := func(f view.Finding) bool { return f.Family == finding.BuckPassing }
 	return isLate || len(c.Timeline.Loops) > 0 || slices.ContainsFunc(c.Findings, isPassing)
 }

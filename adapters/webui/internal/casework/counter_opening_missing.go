@@ -51,7 +51,7 @@ func askForMissing(opening *engine.Opening, lacks []string, form url.Values) err
 // missingReason returns the reason that the form shows for its request: what the user has typed, or a usual one.
 func missingReason(req *ui.Request) string {
 	typed := strings.TrimSpace(req.R.PostFormValue(missingReasonField))
-	return cmp.Or(typed, req.Say("The application lacks required documents"))
+	return cmp.Or(typed, req.Tr("The application lacks required documents"))
 }
 
 // missingDocuments returns the required documents that the posted opening has neither on paper nor as a file.

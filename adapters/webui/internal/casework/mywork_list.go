@@ -12,7 +12,7 @@ import (
 // workList is a part of the user's work: a tab of the desk, or a section of the counter.
 type workList struct {
 	Name, Title string // Name is the value of the parameter "tab"
-	Cases       []*view.OutlinedCase
+	Cases       []*view.WorklistCase
 
 	// These describe the page that is shown.
 	Rows                 []caselist.Row
@@ -20,10 +20,10 @@ type workList struct {
 	Remaining            int // the number of cases after the page
 }
 
-// outlineWork returns the outline of the user's work, or an ErrDenied if their post does not handle cases.
-func outlineWork(req *ui.Request) (view.Outline, error) {
-	found, err := caselist.FindCases(req, req.Client, view.Query{Mine: req.User.Officer, Outline: true})
-	return found.Outline, err
+// worklistWork returns the outline of the user's work, or an ErrDenied if their post does not handle cases.
+func worklistWork(req *ui.Request) (view.Worklist, error) {
+	found, err := caselist.FindCases(req, req.Client, view.Query{Mine: req.User.Officer, Worklist: true})
+	return found.Worklist, err
 }
 
 // requestedRow returns the index of the row that the request asks for. It is 0 if the request is for another list.
@@ -37,7 +37,7 @@ func requestedRow(req *ui.Request, list *workList) int {
 }
 
 // turnTo returns the cases of the page that has a row, and links the list to the pages before and after it.
-func (l *workList) turnTo(path string, row, pageSize int) []*view.OutlinedCase {
+func (l *workList) turnTo(path string, row, pageSize int) []*view.WorklistCase {
 	from := row - row%pageSize
 	shown := ui.FirstN(l.Cases[from:], pageSize)
 	l.Remaining = len(l.Cases) - from - len(shown)
@@ -51,7 +51,7 @@ func (l *workList) turnTo(path string, row, pageSize int) []*view.OutlinedCase {
 }
 
 // readWork reads outlined cases with their applicants, moves and latest entries. It omits any that is damaged.
-func readWork(req *ui.Request, outlined []*view.OutlinedCase) (cases []*view.ListedCase, err error) {
+func readWork(req *ui.Request, outlined []*view.WorklistCase) (cases []*view.ListedCase, err error) {
 	if len(outlined) == 0 { // a query without IDs would list all cases
 		return nil, nil
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/forms"
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -44,7 +44,7 @@ func isBulkEvent(c *view.Case, option *view.Option) bool {
 	if forms.NeedsInput(option) || option.Reason != "" || len(option.Ends) > 0 {
 		return false
 	}
-	return forms.IsHoldersMove(c, option) || option.Event == engine.Claim || option.Event == engine.Release
+	return forms.IsAssigneeTransition(c, option) || option.Event == engine.Claim || option.Event == engine.Release
 }
 
 // anyOffer returns what at least one of the cases allows.
@@ -69,7 +69,7 @@ func anyOffer(cases []*view.ListedCase) (all bulkOffer) {
 	}
 
 	// The moves of procedures come before built-in events, such as a claim.
-	rank := func(event view.Choice) int { return ui.Btoi(!casefile.BuiltinTitle(event.Value).IsZero()) }
+	rank := func(event view.Choice) int { return ui.Btoi(!journal.BuiltinTitle(event.Value).IsZero()) }
 	slices.SortStableFunc(all.Events, func(a, b view.Choice) int { return rank(a) - rank(b) })
 	return all
 }
@@ -124,6 +124,6 @@ func newRowCheckbox(c *view.ListedCase, isChecked bool) *caselist.RowCheckbox {
 	}
 
 	offers, _ := json.Marshal(titles) // a map of strings cannot fail
-	selected := selectedCase{number: c.Number, base: c.Base, principal: principal}
+	selected := selectedCase{number: c.Number, etag: c.ETag, principal: principal}
 	return &caselist.RowCheckbox{Value: selected.String(), Offers: string(offers), IsChecked: isChecked}
 }

@@ -24,7 +24,7 @@ type slipPage struct {
 	// IsAtCounter is set if the applicant waits for the slip. It then prints itself, and leads on to the next person.
 	IsAtCounter bool
 	// Next is the move that the user can make at once, from the receipt.
-	Next *ui.MoveButton
+	Next *ui.TransitionButton
 	// CorrectURL is set on a receipt, where a mistake is often noticed first, if the user can correct the case.
 	CorrectURL string
 
@@ -95,9 +95,9 @@ func addReceiptActions(req *ui.Request, page *slipPage, ref string) error {
 	if forms.IsPossible(c.Next, engine.Correct) {
 		page.CorrectURL = correctURL(c.Number, "") + "?do=" + engine.Correct
 	}
-	option := onwardMove(&c.Case, c.Next)
+	option := onwardTransition(&c.Case, c.Next)
 	if option != nil && c.WaitsFor == nil && !forms.NeedsInput(option) {
-		page.Next = new(forms.NewMoveButton(&c.Case, option))
+		page.Next = new(forms.NewTransitionButton(&c.Case, option))
 		page.Next.From = "/reception"
 	}
 	return nil

@@ -63,9 +63,9 @@ func Adopt(req *ui.Request) error {
 	}
 
 	page := adoptPage{
-		Layout:    req.NewLayout(req.Say("Put in force"), "/procedures"),
+		Layout:    req.NewLayout(req.Tr("Put in force"), "/procedures"),
 		Withdraws: req.R.URL.Query().Has("withdraw"),
-		On:        form.Ask("on", "date", req.Say("From"), "").WithHint(req.Say("empty: as soon as possible")),
+		On:        form.Ask("on", "date", req.Tr("From"), "").WithHint(req.Tr("empty: as soon as possible")),
 	}
 	adoption, err := adoptionInURL(req, &page, &form)
 	if err != nil {
@@ -105,7 +105,7 @@ var errBatchIsGone = &errs.Error{
 func adoptionInURL(req *ui.Request, page *adoptPage, form *forms.Inputs) (adoption admin.Adoption, err error) {
 	query := req.R.URL.Query()
 	if decision := query.Get("number"); decision != "" {
-		page.Subject = req.Say("Decision %s", decision)
+		page.Subject = req.Tr("Decision %s", decision)
 		return admin.Adoption{Decision: decision}, nil
 	}
 	if name := req.R.PathValue("name"); name != "" {
@@ -114,7 +114,7 @@ func adoptionInURL(req *ui.Request, page *adoptPage, form *forms.Inputs) (adopti
 		if err != nil {
 			return admin.Adoption{}, err
 		}
-		page.Subject = req.Say("%v, version %d", doc.Title, doc.Version)
+		page.Subject = req.Tr("%v, version %d", doc.Title, doc.Version)
 		return admin.Adoption{Procedure: doc.Procedure, Version: doc.Version}, nil
 	}
 
@@ -134,13 +134,13 @@ func adoptionInURL(req *ui.Request, page *adoptPage, form *forms.Inputs) (adopti
 	for _, version := range versions {
 		choices = append(choices, view.Choice{Value: version.Procedure, Title: version.Title})
 	}
-	page.LeftOut = form.Tick("without", req.Say("Tick any that are to be left out"), query["without"], choices)
+	page.LeftOut = form.Tick("without", req.Tr("Tick any that are to be left out"), query["without"], choices)
 	for _, version := range versions {
 		if !page.LeftOut.Has(version.Procedure) {
 			adoption.Versions = append(adoption.Versions, version.VersionRef)
 		}
 	}
-	page.Subject = req.Say("%d {procedure|procedures}", len(adoption.Versions))
+	page.Subject = req.Tr("%d {procedure|procedures}", len(adoption.Versions))
 	return adoption, nil
 }
 
@@ -193,7 +193,7 @@ func RollOut(req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption ad
 		part.Previewed = digest
 		// The user did confirm, but an answer is faulty, or the preview that they saw is not this one.
 		if form.Posted.Has("sure") {
-			part.Stale = &ui.Banner{Text: req.Say("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
+			part.Stale = &ui.Banner{Text: req.Tr("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
 		}
 	}
 
@@ -211,7 +211,7 @@ func previewAdoption(
 	}
 	adoption.Districts = askWhere(req, part, form, &catalogue)
 	variant := form.Tick("variant", "", nil, []view.Choice{
-		{Value: "yes", Title: req.Say("The procedures with one code are variants, and run side by side")},
+		{Value: "yes", Title: req.Tr("The procedures with one code are variants, and run side by side")},
 	})
 	adoption.IsVariant = variant.Has("yes")
 
@@ -247,7 +247,7 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 	if len(choices) == 1 && choices[0].Value == req.User.District {
 		return []string{req.User.District}
 	}
-	label := req.Say("The wards of a pilot, or departments")
+	label := req.Tr("The wards of a pilot, or departments")
 	part.Where = form.Tick("district", label, nil, forms.SortedChoices(choices))
 	return part.Where.Values
 }
@@ -275,7 +275,7 @@ func askBindings(
 	for _, role := range unbound {
 		var in *forms.Input
 		if role.IsOffice {
-			none := req.Say("Leave it to each ward")
+			none := req.Tr("Leave it to each ward")
 			in = form.Choose("bind."+role.Role, role.Title, "", none, slices.Concat(elsewhere, own))
 		} else {
 			in = askUnitsOf(form, role, own).Required()

@@ -62,7 +62,7 @@ func Show(req *ui.Request) error {
 		return err
 	}
 
-	page := cataloguePage{Layout: req.NewLayout(req.Say("Procedures"), "/procedures")}
+	page := cataloguePage{Layout: req.NewLayout(req.Tr("Procedures"), "/procedures")}
 	addCatalogueRows(req, &page, doc.Usual())
 	isFrontPage := page.Query == "" && page.Pages.PreviousURL == ""
 	if isFrontPage && req.Can(auth.OpProcedureAdopt, req.User.District) {

@@ -56,7 +56,7 @@ func ShowCoverage(req *ui.Request) error {
 	}
 
 	page := coveragePage{
-		Layout:     req.NewLayout(req.Say("Procedures across districts"), "/coverage"),
+		Layout:     req.NewLayout(req.Tr("Procedures across districts"), "/coverage"),
 		Verdict:    render.CoverageVerdict(doc, req.Lang),
 		Wards:      doc.Wards,
 		Procedures: doc.Procedures,
@@ -66,21 +66,21 @@ func ShowCoverage(req *ui.Request) error {
 	if hasCommonCatalogue(&doc) {
 		page.Common = slices.SortedFunc(slices.Values(doc.Common), ui.CompareTitles)
 		if len(doc.Exceptions) > 0 {
-			page.Headline = req.Say("%d {procedure is|procedures are} identical in all %d wards.",
+			page.Headline = req.Tr("%d {procedure is|procedures are} identical in all %d wards.",
 				len(doc.Common), doc.Wards)
 		}
 	}
 
 	for _, vacancy := range doc.Vacancies {
 		page.Vacancies = append(page.Vacancies, coverageRow{
-			Label:     req.Say("%d {procedure|procedures}", len(vacancy.Procedures)),
+			Label:     req.Tr("%d {procedure|procedures}", len(vacancy.Procedures)),
 			Subjects:  shortList{vacancy.Title},
 			Districts: vacancy.DistrictTitles,
 		})
 	}
 	for _, class := range slices.Sorted(maps.Keys(doc.Classes)) {
 		page.Classes = append(page.Classes, coverageRow{
-			Subjects:  shortList{req.Say("Class «%s»", class)},
+			Subjects:  shortList{req.Tr("Class «%s»", class)},
 			Districts: titlesOf(doc.Classes[class], doc.Titles),
 		})
 	}
@@ -100,10 +100,10 @@ func hasCommonCatalogue(doc *admin.Coverage) bool {
 // decision, or a storm of several days, reads as one thing.
 func exceptionRows(req *ui.Request, doc *admin.Coverage) (rows []coverageRow) {
 	labels := map[admin.ExceptionKind]string{
-		admin.ExceptionVersion:     req.Say("Another version"),
-		admin.ExceptionCalendar:    req.Say("Calendar"),
-		admin.ExceptionBehind:      req.Say("Not up to date"),
-		admin.ExceptionIndependent: req.Say("Independent"),
+		admin.ExceptionVersion:     req.Tr("Another version"),
+		admin.ExceptionCalendar:    req.Tr("Calendar"),
+		admin.ExceptionBehind:      req.Tr("Not up to date"),
+		admin.ExceptionIndependent: req.Tr("Independent"),
 	}
 
 	rowOf := map[string]int{}

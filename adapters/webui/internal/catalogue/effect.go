@@ -67,9 +67,9 @@ type touchedCase struct {
 // ShowChangeProgress is [ui.Request.ShowProgress] for the rehearsal of a change, or for the change itself.
 func ShowChangeProgress(req *ui.Request, isDryRun bool) func(done, total int) {
 	if isDryRun {
-		return req.ShowProgress(req.Say("Checking the change"))
+		return req.ShowProgress(req.Tr("Checking the change"))
 	}
-	return req.ShowProgress(req.Say("Checking and recording the change"))
+	return req.ShowProgress(req.Tr("Checking and recording the change"))
 }
 
 // NewEffectPart puts an effect into words.
@@ -120,7 +120,7 @@ func addTouchedCases(req *ui.Request, part *EffectPart, d *admin.DistrictEffect)
 	for _, moved := range d.Reorganised {
 		// A holder without an officer's name, as of a case that nobody has claimed, is named by its unit.
 		from := cmp.Or(moved.From.OfficerName, moved.From.UnitTitle)
-		to := cmp.Or(moved.To.OfficerName, req.Say("%s, unassigned", moved.To.UnitTitle))
+		to := cmp.Or(moved.To.OfficerName, req.Tr("%s, unassigned", moved.To.UnitTitle))
 		open.add(moved.Number, from+" → "+to)
 	}
 	for _, unattended := range d.Unattended {

@@ -28,7 +28,7 @@ func Migrate(req *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	page := migratePage{Layout: req.NewLayout(req.Say("Migrate cases"), "/procedures")}
+	page := migratePage{Layout: req.NewLayout(req.Tr("Migrate cases"), "/procedures")}
 
 	// A preview needs a reason too, and records none.
 	migration := engine.Migration{Procedure: req.R.PathValue("name"), Reason: "preview", DryRun: true}
@@ -40,14 +40,14 @@ func Migrate(req *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	page.Waive = form.Tick("waive", req.Say("Waive the steps that the other version lacks"), nil, dropped)
-	page.Waive.WithHint(req.Say("each case that loses a step names you, for the audit"))
+	page.Waive = form.Tick("waive", req.Tr("Waive the steps that the other version lacks"), nil, dropped)
+	page.Waive.WithHint(req.Tr("each case that loses a step names you, for the audit"))
 	migration.States = map[string]string{}
 	for _, step := range page.Waive.Values {
 		migration.States[step] = "" // Migrate waives a step that maps to ""
 	}
 
-	page.Why = form.Ask("reason", "text", req.Say("Reason"), "").WithHint(req.Say("recorded in each case"))
+	page.Why = form.Ask("reason", "text", req.Tr("Reason"), "").WithHint(req.Tr("recorded in each case"))
 	status := http.StatusOK
 	// The button that confirms sends "sure". If the reason is missing, the preview is shown again with a banner.
 	if form.Posted.Has("sure") {
@@ -92,6 +92,6 @@ func droppedSteps(req *ui.Request, m *engine.Migration) (steps []view.Choice, er
 func migrationLink(req *ui.Request, procedure string, from, to int) view.Choice {
 	return view.Choice{
 		Value: fmt.Sprintf("/procedures/%s/migrate?from=%d&to=%d", procedure, from, to),
-		Title: req.Say("Migrate the cases of version %d to version %d", from, to),
+		Title: req.Tr("Migrate the cases of version %d to version %d", from, to),
 	}
 }

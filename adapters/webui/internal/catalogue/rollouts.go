@@ -47,7 +47,7 @@ func GroupRollouts(req *ui.Request, doc *view.Catalogue) (all rollouts) {
 		if found.Decision != version.Decision { // each row of a catalogue sheet has its own
 			found.Decision = ""
 		}
-		found.Procedures = append(found.Procedures, req.Say("%v, version %d", version.Title, version.Version))
+		found.Procedures = append(found.Procedures, req.Tr("%v, version %d", version.Title, version.Version))
 		found.versions = append(found.versions, *version)
 	}
 

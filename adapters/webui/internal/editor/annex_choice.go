@@ -38,12 +38,12 @@ const (
 
 func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *worksheetView {
 	v := &worksheetView{report: report, rows: report.Worksheet.Rows, lang: lang, focus: focus}
-	v.offices = map[string]string{annexCommune: v.say("The commune")}
+	v.offices = map[string]string{annexCommune: v.tr("The commune")}
 	// An annex may only describe a commune's division ("the body in charge of land"), so the usual ones are offered.
 	v.divisions = map[string]string{
-		"kinh_te":        v.say("division::Economy"),
-		"van_hoa_xa_hoi": v.say("division::Culture and society"),
-		"van_phong":      v.say("division::Committee's office"),
+		"kinh_te":        v.tr("division::Economy"),
+		"van_hoa_xa_hoi": v.tr("division::Culture and society"),
+		"van_phong":      v.tr("division::Committee's office"),
 	}
 
 	// The lists also offer the offices and divisions that the rows already name.
@@ -101,7 +101,7 @@ func wordsOfName(name, text string) string {
 	return ""
 }
 
-func (v *worksheetView) say(msg i18n.Msg, args ...any) string { return ui.Say(v.lang, msg, args...) }
+func (v *worksheetView) tr(msg i18n.Msg, args ...any) string { return ui.Tr(v.lang, msg, args...) }
 
 // nameInWords stands in for the title of a name that no actor spells.
 func nameInWords(name string) string { return i18n.Capitalise(strings.ReplaceAll(name, "_", " ")) }
@@ -110,7 +110,7 @@ func nameInWords(name string) string { return i18n.Capitalise(strings.ReplaceAll
 func (v *worksheetView) officeTitle(at string) string {
 	switch at {
 	case "":
-		return v.say("The procedure's own office")
+		return v.tr("The procedure's own office")
 	case "place": // a commune's step in a procedure of the province
 		at = annexCommune
 	}
@@ -123,15 +123,15 @@ func (v *worksheetView) roleTitle(owner string) string {
 	var title string
 	switch rank {
 	case annexDesk:
-		title = v.say("rank::Desk")
+		title = v.tr("rank::Desk")
 	case procedure.RankOfficer:
-		title = v.say("rank::Officer")
+		title = v.tr("rank::Officer")
 	case procedure.RankHead:
-		title = v.say("rank::Head")
+		title = v.tr("rank::Head")
 	case procedure.RankSigner:
-		title = v.say("rank::Signer")
+		title = v.tr("rank::Signer")
 	case procedure.RankClerk:
-		title = v.say("rank::Clerk")
+		title = v.tr("rank::Clerk")
 	default: // such as "", for a step of a table that is too long to become a procedure
 		title = nameInWords(rank)
 	}
@@ -139,26 +139,26 @@ func (v *worksheetView) roleTitle(owner string) string {
 	if division == "" {
 		return title
 	}
-	return v.say("rank_in_division::%s, %s", title, cmp.Or(v.divisions[division], nameInWords(division)))
+	return v.tr("rank_in_division::%s, %s", title, cmp.Or(v.divisions[division], nameInWords(division)))
 }
 
 // meaningTitle returns the title of a column's meaning.
 func (v *worksheetView) meaningTitle(meaning string) string {
 	switch meaning {
 	case annex.MeansNumber:
-		return v.say("meaning::Number")
+		return v.tr("meaning::Number")
 	case annex.MeansDuty:
-		return v.say("meaning::Duty")
+		return v.tr("meaning::Duty")
 	case annex.MeansActor:
-		return v.say("meaning::Actor")
+		return v.tr("meaning::Actor")
 	case annex.MeansTime:
-		return v.say("meaning::Time limit")
+		return v.tr("meaning::Time limit")
 	case remoteTime:
-		return v.say("meaning::Limit in remote communes")
+		return v.tr("meaning::Limit in remote communes")
 	case annex.MeansNothing, "":
-		return v.say("meaning::Not used")
+		return v.tr("meaning::Not used")
 	}
-	return v.say("Limit for «%s»", strings.TrimPrefix(meaning, annex.MeansTime+":"))
+	return v.tr("Limit for «%s»", strings.TrimPrefix(meaning, annex.MeansTime+":"))
 }
 
 // field returns a text input for a field of some rows.
@@ -204,15 +204,15 @@ func asList(in *forms.Input, values []string, title func(value string) string) *
 // kindList returns the list that says what kind some rows are.
 func (v *worksheetView) kindList(rows []int, label string) *forms.Input {
 	titles := map[annex.Kind]string{
-		annex.KindTitle:       v.say("kind::Title"),
-		annex.KindHeading:     v.say("kind::Headings"),
-		annex.KindPhase:       v.say("kind::Phase"),
-		annex.KindStep:        v.say("kind::Step"),
-		annex.KindAlternative: v.say("kind::Alternative"),
-		annex.KindWait:        v.say("kind::Wait"),
-		annex.KindTotal:       v.say("kind::Total"),
-		annex.KindNote:        v.say("kind::Note"),
-		"":                    v.say("kind::To be guessed"),
+		annex.KindTitle:       v.tr("kind::Title"),
+		annex.KindHeading:     v.tr("kind::Headings"),
+		annex.KindPhase:       v.tr("kind::Phase"),
+		annex.KindStep:        v.tr("kind::Step"),
+		annex.KindAlternative: v.tr("kind::Alternative"),
+		annex.KindWait:        v.tr("kind::Wait"),
+		annex.KindTotal:       v.tr("kind::Total"),
+		annex.KindNote:        v.tr("kind::Note"),
+		"":                    v.tr("kind::To be guessed"),
 	}
 	// The empty kind has the import guess the row again. The kinds of the rows that the import itself adds, for actors
 	// and for the meanings of columns, are not offered.
@@ -231,7 +231,7 @@ func (v *worksheetView) officeList(rows []int, label string) *forms.Input {
 	offices := append([]string{""}, slices.Sorted(maps.Keys(v.offices))...)
 	return asList(v.field(annexFieldAt, rows, label, row.At), offices, func(at string) string {
 		if at == "" && v.hasActor(rows[0]) {
-			return v.say("That of the actor")
+			return v.tr("That of the actor")
 		}
 		return v.officeTitle(at)
 	})
@@ -259,9 +259,9 @@ func (v *worksheetView) roleList(rows []int, label string) *forms.Input {
 		case owner != "":
 			return v.roleTitle(owner)
 		case v.hasActor(rows[0]):
-			return v.say("That of the actor")
+			return v.tr("That of the actor")
 		}
-		return v.say("Choose a role") // there is no actor to take it from, as in a step that names nobody
+		return v.tr("Choose a role") // there is no actor to take it from, as in a step that names nobody
 	})
 }
 
@@ -278,9 +278,9 @@ func (v *worksheetView) waitList(rows []int, label string) *forms.Input {
 
 func (v *worksheetView) waitTitle(owner string) string {
 	if owner == waitsForDate {
-		return v.say("Waits until its time is up")
+		return v.tr("Waits until its time is up")
 	}
-	return v.say("Waits for the applicant")
+	return v.tr("Waits for the applicant")
 }
 
 // meaningList returns the list for the meaning of a column in some columns rows.
@@ -297,7 +297,7 @@ func (v *worksheetView) columnTitle(heading, column int) string {
 	if heading >= 0 && cellOf(&v.rows[heading], column) != "" {
 		return cellOf(&v.rows[heading], column)
 	}
-	return v.say("Column %d", column+1)
+	return v.tr("Column %d", column+1)
 }
 
 // meanings returns the meanings of the columns under a heading. It returns nil for -1, which stands for no heading.

@@ -64,7 +64,7 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 	}
 
 	draft.apply(posted)
-	if draft.acceptsNobody(before.Doubts) {
+	if draft.acceptsNobody(before.Questions) {
 		return draft.formerFocus(posted), ui.BadRequest(nil, "choose the role that does the step which names nobody")
 	}
 
@@ -129,17 +129,17 @@ func (p *annexPage) readRows(ctx context.Context, rows []annex.Row, options anne
 // asked, and reports whether there are any. Otherwise a total that was kept once would hide every later slip in a step.
 func reopenChangedFigures(before, after *annex.Report) (hasReopened bool) {
 	wasAsked := map[string]bool{} // by the text of a question, which quotes its figures
-	for _, doubt := range slices.Concat(before.Doubts, before.Answered) {
-		wasAsked[doubt.Text] = true
+	for _, question := range slices.Concat(before.Questions, before.Answered) {
+		wasAsked[question.Text] = true
 	}
 
-	for _, doubt := range after.Answered {
-		hasFigures := doubt.Code == annex.DoubtSum || doubt.Code == annex.DoubtTime
-		if !hasFigures || wasAsked[doubt.Text] {
+	for _, question := range after.Answered {
+		hasFigures := question.Code == annex.QuestionSum || question.Code == annex.QuestionTime
+		if !hasFigures || wasAsked[question.Text] {
 			continue
 		}
 
-		for _, i := range doubt.Rows {
+		for _, i := range question.Rows {
 			after.Worksheet.Rows[i].IsChecked = false
 		}
 		hasReopened = true
@@ -367,10 +367,10 @@ func (c *correction) confirm(joined string) {
 
 // acceptsNobody reports whether the form has checked a step that names nobody, instead of saying who does it. The page
 // proposes no role for such a step, so the user would accept one unseen.
-func (c *correction) acceptsNobody(open []annex.Doubt) bool {
+func (c *correction) acceptsNobody(open []annex.Question) bool {
 	isCheckedStep := func(i int) bool { return c.rows[i].Kind == annex.KindStep && c.rows[i].IsChecked }
-	return slices.ContainsFunc(open, func(doubt annex.Doubt) bool {
-		return doubt.Code == annex.DoubtActor && slices.ContainsFunc(doubt.Rows, isCheckedStep)
+	return slices.ContainsFunc(open, func(question annex.Question) bool {
+		return question.Code == annex.QuestionActor && slices.ContainsFunc(question.Rows, isCheckedStep)
 	})
 }
 

@@ -27,30 +27,30 @@ type annexQuestion struct {
 
 // openQuestions returns the questions that withhold procedures.
 func (v *worksheetView) openQuestions() (questions []annexQuestion) {
-	for _, doubt := range ui.FirstN(v.report.Doubts, forms.MaxListedFaults) {
-		question := v.question(&doubt)
-		question.Controls = v.controls(&doubt)
-		question.IsYesOrNo = doubt.Code == annex.DoubtAmends
-		questions = append(questions, question)
+	for _, question := range ui.FirstN(v.report.Questions, forms.MaxListedDiagnostics) {
+		shown := v.question(&question)
+		shown.Controls = v.controls(&question)
+		shown.IsYesOrNo = question.Code == annex.QuestionAmends
+		questions = append(questions, shown)
 	}
 	return questions
 }
 
 // answeredQuestions returns the questions that the user has dealt with.
 func (v *worksheetView) answeredQuestions() (questions []annexQuestion) {
-	for _, doubt := range v.report.Answered {
-		question := v.question(&doubt)
-		question.Answer = v.answer(&doubt)
-		questions = append(questions, question)
+	for _, question := range v.report.Answered {
+		shown := v.question(&question)
+		shown.Answer = v.answer(&question)
+		questions = append(questions, shown)
 	}
 	return questions
 }
 
 // question describes a doubt and says where it arises. The caller adds the controls or the answer.
-func (v *worksheetView) question(doubt *annex.Doubt) annexQuestion {
+func (v *worksheetView) question(question *annex.Question) annexQuestion {
 	const mostLines = 5
 	var lines []string
-	for _, line := range doubt.Lines {
+	for _, line := range question.Lines {
 		if line > 0 { // a row that the user has added has no line
 			lines = append(lines, strconv.Itoa(line))
 		}
@@ -59,48 +59,48 @@ func (v *worksheetView) question(doubt *annex.Doubt) annexQuestion {
 		lines = append(lines[:mostLines], "…")
 	}
 
-	question := annexQuestion{Text: doubt.Text, Rows: joinRows(doubt.Rows...), Row: doubt.Rows[0]}
-	question.Where = v.say("%d {procedure|procedures}", len(doubt.Procedures))
+	shown := annexQuestion{Text: question.Text, Rows: joinRows(question.Rows...), Row: question.Rows[0]}
+	shown.Where = v.tr("%d {procedure|procedures}", len(question.Procedures))
 	// A single procedure is named instead of counted, unless its table has no title.
-	if len(doubt.Procedures) == 1 {
-		title := v.report.Procedures[doubt.Procedures[0]].Title
-		question.Where = cmp.Or(abridge(title, 18), question.Where)
+	if len(question.Procedures) == 1 {
+		title := v.report.Procedures[question.Procedures[0]].Title
+		shown.Where = cmp.Or(abridge(title, 18), shown.Where)
 	}
 	if lines != nil {
-		question.Where = v.say("Line %s", strings.Join(lines, ", ")) + " · " + question.Where
+		shown.Where = v.tr("Line %s", strings.Join(lines, ", ")) + " · " + shown.Where
 	}
 
 	// The table shows neither the row of an actor nor that with the meanings of a heading's columns. A question about
 	// one of those leads to the first procedure that it concerns.
-	kind := v.rows[question.Row].Kind
-	question.IsOfActor = kind == annex.KindActor
-	if question.IsOfActor || kind == annex.KindColumns {
-		question.Row = v.report.Procedures[doubt.Procedures[0]].Rows[0]
+	kind := v.rows[shown.Row].Kind
+	shown.IsOfActor = kind == annex.KindActor
+	if shown.IsOfActor || kind == annex.KindColumns {
+		shown.Row = v.report.Procedures[question.Procedures[0]].Rows[0]
 	}
-	return question
+	return shown
 }
 
 // controls returns the inputs that correct the cause of a doubt. It returns nil for a doubt about the total, which has
 // no one cause, and for one about which procedure a table amends, which no mark of the worksheet says.
-func (v *worksheetView) controls(doubt *annex.Doubt) []*forms.Input {
-	rows := doubt.Rows
-	switch doubt.Code {
-	case annex.DoubtColumn:
+func (v *worksheetView) controls(question *annex.Question) []*forms.Input {
+	rows := question.Rows
+	switch question.Code {
+	case annex.QuestionColumn:
 		var lists []*forms.Input
 		for _, column := range v.doubtedColumns(rows[0]) {
 			lists = append(lists, v.meaningList(rows, column))
 		}
 		return lists
-	case annex.DoubtActor:
-		return []*forms.Input{v.roleList(rows, v.say("Role")), v.officeList(rows, v.say("body::Office"))}
-	case annex.DoubtRow:
-		return []*forms.Input{v.kindList(rows, v.say("Kind of row"))}
-	case annex.DoubtWait:
-		return []*forms.Input{v.waitList(rows, v.say("What it waits for"))}
-	case annex.DoubtTime:
+	case annex.QuestionActor:
+		return []*forms.Input{v.roleList(rows, v.tr("Role")), v.officeList(rows, v.tr("body::Office"))}
+	case annex.QuestionRow:
+		return []*forms.Input{v.kindList(rows, v.tr("Kind of row"))}
+	case annex.QuestionWait:
+		return []*forms.Input{v.waitList(rows, v.tr("What it waits for"))}
+	case annex.QuestionTime:
 		return v.timeInputs(rows)
-	case annex.DoubtDecides:
-		return []*forms.Input{v.decidingList(doubt)}
+	case annex.QuestionDecides:
+		return []*forms.Input{v.decidingList(question)}
 	}
 	return nil
 }
@@ -142,19 +142,19 @@ func (v *worksheetView) timeInputs(rows []int) (inputs []*forms.Input) {
 
 // decidingList returns the list of the steps that could decide instead of a doubt's rows. It offers only those that
 // all of the doubt's procedures have, by their actor and duty.
-func (v *worksheetView) decidingList(doubt *annex.Doubt) *forms.Input {
-	list := v.field(annexFieldDecides, doubt.Rows, v.say("Deciding step"), joinRows(doubt.Rows...))
+func (v *worksheetView) decidingList(question *annex.Question) *forms.Input {
+	list := v.field(annexFieldDecides, question.Rows, v.tr("Deciding step"), joinRows(question.Rows...))
 	list.Kind = "select"
 
-	for _, step := range v.report.Procedures[doubt.Procedures[0]].Steps {
+	for _, step := range v.report.Procedures[question.Procedures[0]].Steps {
 		if step.WaitsFor != "" { // a wait cannot decide
 			continue
 		}
 
 		// The value of a choice has a row for each procedure. For the step that decides already, those are the doubt's.
-		rows := doubt.Rows
+		rows := question.Rows
 		if !step.Decides {
-			rows = v.sameSteps(step.Row, doubt.Procedures[1:])
+			rows = v.sameSteps(step.Row, question.Procedures[1:])
 		}
 		if rows != nil { // it is nil if another of the procedures lacks the step, or has it more than once
 			title := abridge(v.text(step.Row), 14) + " – " + abridge(step.Written, 8)
@@ -186,37 +186,37 @@ func (v *worksheetView) sameSteps(row int, procedures []int) []int {
 }
 
 // answer says how the user has dealt with a doubt.
-func (v *worksheetView) answer(doubt *annex.Doubt) string {
-	row := &v.rows[doubt.Rows[0]]
+func (v *worksheetView) answer(question *annex.Question) string {
+	row := &v.rows[question.Rows[0]]
 	switch {
-	case doubt.Code == annex.DoubtColumn:
+	case question.Code == annex.QuestionColumn:
 		var titles []string
-		for _, column := range v.doubtedColumns(doubt.Rows[0]) {
+		for _, column := range v.doubtedColumns(question.Rows[0]) {
 			titles = append(titles, v.meaningTitle(row.Cells[column]))
 		}
 		return strings.Join(titles, ", ")
-	case doubt.Code == annex.DoubtWait:
+	case question.Code == annex.QuestionWait:
 		return v.waitTitle(row.Owner)
-	case doubt.Code == annex.DoubtDecides:
-		return v.say("This step decides")
+	case question.Code == annex.QuestionDecides:
+		return v.tr("This step decides")
 	// The answer about an actor names the marks that its row has. An empty office means the procedure's own, and is
 	// left unsaid. The role is empty if the user has cleared it in the workbook.
-	case doubt.Code == annex.DoubtActor && row.At != "" && row.Owner != "":
+	case question.Code == annex.QuestionActor && row.At != "" && row.Owner != "":
 		return v.roleTitle(row.Owner) + ", " + v.officeTitle(row.At)
-	case doubt.Code == annex.DoubtActor && row.At != "":
+	case question.Code == annex.QuestionActor && row.At != "":
 		return v.officeTitle(row.At)
-	case doubt.Code == annex.DoubtActor && row.Owner != "":
+	case question.Code == annex.QuestionActor && row.Owner != "":
 		return v.roleTitle(row.Owner)
 	}
 	// The user has checked the rows, which accepts them unchanged, and there is no choice to report.
-	return v.say("Kept as it stands")
+	return v.tr("Kept as it stands")
 }
 
 // annexActor is the row of an actor, whose office and role hold for every step that names it.
 type annexActor struct {
 	Row          int
 	Written      string       // as the annex first writes it
-	HasDoubt     bool         // an open question is about it
+	HasQuestion  bool         // an open question is about it
 	Office, Role *forms.Input // the lists
 	Editor       *rowEditor   // nil unless the user is editing it
 }
@@ -226,12 +226,12 @@ func (v *worksheetView) actors() (actors []annexActor) {
 	for _, actor := range v.report.Actors {
 		rows := []int{actor.Row}
 		actors = append(actors, annexActor{
-			Row:      actor.Row,
-			Written:  actor.Written,
-			HasDoubt: v.rows[actor.Row].Doubt != "",
-			Office:   v.officeList(rows, v.say("Office: %s", actor.Written)),
-			Role:     v.roleList(rows, v.say("Role: %s", actor.Written)),
-			Editor:   v.editor(actor.Row),
+			Row:         actor.Row,
+			Written:     actor.Written,
+			HasQuestion: v.rows[actor.Row].Question != "",
+			Office:      v.officeList(rows, v.tr("Office: %s", actor.Written)),
+			Role:        v.roleList(rows, v.tr("Role: %s", actor.Written)),
+			Editor:      v.editor(actor.Row),
 		})
 	}
 	return actors

@@ -111,7 +111,7 @@ func (v *worksheetView) partList(parts []worksheetPart, chosen worksheetPart) *f
 	for _, part := range parts {
 		title := v.text(part.first)
 		if part.procedure != nil {
-			title = cmp.Or(part.procedure.Title, v.say("A table without a title"))
+			title = cmp.Or(part.procedure.Title, v.tr("A table without a title"))
 		}
 
 		value := strconv.Itoa(part.first)
@@ -119,16 +119,16 @@ func (v *worksheetView) partList(parts []worksheetPart, chosen worksheetPart) *f
 		titles[value] = i18n.Capitalise(v.rowName(part.first)) + ": " + abridge(title, 24)
 	}
 
-	list := &forms.Input{Name: "part", Label: v.say("Procedure"), Values: []string{strconv.Itoa(chosen.first)}}
+	list := &forms.Input{Name: "part", Label: v.tr("Procedure"), Values: []string{strconv.Itoa(chosen.first)}}
 	return asList(list, values, func(value string) string { return titles[value] })
 }
 
 // rowName returns how the page refers to a row.
 func (v *worksheetView) rowName(i int) string {
 	if v.rows[i].Line == 0 {
-		return v.say("added row")
+		return v.tr("added row")
 	}
-	return v.say("line %d", v.rows[i].Line)
+	return v.tr("line %d", v.rows[i].Line)
 }
 
 // table returns the part of the worksheet that is on show, or nil if the annex has no rows.
@@ -205,7 +205,7 @@ func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []st
 func (v *worksheetView) row(i int, classes []string) annexRow {
 	reading := &v.report.Readings[i]
 	row := annexRow{Row: v.rows[i], Index: i, Name: v.rowName(i), Text: v.text(i), Editor: v.editor(i)}
-	row.KindList = v.kindList([]int{i}, v.say("Kind, %s", row.Name))
+	row.KindList = v.kindList([]int{i}, v.tr("Kind, %s", row.Name))
 
 	row.Times = make([]string, 1+len(classes))
 	if row.Kind == annex.KindHeading { // Text has all its cells
@@ -219,7 +219,7 @@ func (v *worksheetView) row(i int, classes []string) annexRow {
 
 	switch {
 	case row.Kind == annex.KindWait:
-		row.WaitList = v.waitList([]int{i}, v.say("What it waits for, %s", row.Name))
+		row.WaitList = v.waitList([]int{i}, v.tr("What it waits for, %s", row.Name))
 	case isStepKind(row.Kind):
 		row.Role = v.roleTitle(reading.Owner)
 		if reading.At != "" {
@@ -237,8 +237,8 @@ func (v *worksheetView) editor(i int) *rowEditor {
 
 	row := &v.rows[i]
 	rows := []int{i}
-	typedOffice := v.field(annexFieldTypedAt, rows, v.say("Or another office, in words"), "")
-	typedRole := v.field(annexFieldTypedOwner, rows, v.say("Or another role, in words"), "")
+	typedOffice := v.field(annexFieldTypedAt, rows, v.tr("Or another office, in words"), "")
+	typedRole := v.field(annexFieldTypedOwner, rows, v.tr("Or another role, in words"), "")
 	if row.Kind == annex.KindActor { // its lists of offices and roles are shown outside the editor
 		return &rowEditor{Row: i, Above: -1, Marks: []*forms.Input{typedRole, typedOffice}}
 	}
@@ -259,14 +259,14 @@ func (v *worksheetView) editor(i int) *rowEditor {
 	case row.Kind == annex.KindHeading:
 		editor.Above = i + 1 // its columns row must stay next to it
 	case row.Kind == annex.KindTitle:
-		editor.Marks = []*forms.Input{v.officeList(rows, v.say("Office that owns the procedure")), typedOffice}
+		editor.Marks = []*forms.Input{v.officeList(rows, v.tr("Office that owns the procedure")), typedOffice}
 	case isStepKind(row.Kind):
 		editor.Marks = []*forms.Input{
-			v.roleList(rows, v.say("Role in this step")),
+			v.roleList(rows, v.tr("Role in this step")),
 			typedRole,
-			v.officeList(rows, v.say("Office of this step")),
+			v.officeList(rows, v.tr("Office of this step")),
 			typedOffice,
-			v.field(annexFieldIssues, rows, v.say("Intermediate result that it issues"), row.Issues),
+			v.field(annexFieldIssues, rows, v.tr("Intermediate result that it issues"), row.Issues),
 		}
 	}
 	return editor

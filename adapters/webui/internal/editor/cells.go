@@ -48,9 +48,9 @@ func addCellForm(req *ui.Request, page *editorPage, cells *source.Cells, version
 		for _, limit := range limits {
 			input := &cellInput{Cell: limit.Cell, Label: limit.Title, extensions: limit.Extensions}
 			if limit.When != "" {
-				input.Condition = req.Say("limit::if %s", cmp.Or(conditions[limit.When], limit.When))
+				input.Condition = req.Tr("limit::if %s", cmp.Or(conditions[limit.When], limit.When))
 			} else if limit.IsFallback {
-				input.Condition = req.Say("limit::otherwise")
+				input.Condition = req.Tr("limit::otherwise")
 			}
 			inputs = append(inputs, input)
 		}
@@ -59,28 +59,28 @@ func addCellForm(req *ui.Request, page *editorPage, cells *source.Cells, version
 
 	page.Form = &cellForm{
 		Title:    cells.Title,
-		Version:  &cellInput{Cell: cells.Version, Label: req.Say("Version")},
-		Fee:      &cellInput{Cell: cells.Fee, Label: req.Say("Fee")},
-		Decision: &cellInput{Cell: cells.Decision, Label: req.Say("Decision")},
-		From:     &cellInput{Cell: cells.From, Label: req.Say("In force from")},
+		Version:  &cellInput{Cell: cells.Version, Label: req.Tr("Version")},
+		Fee:      &cellInput{Cell: cells.Fee, Label: req.Tr("Fee")},
+		Decision: &cellInput{Cell: cells.Decision, Label: req.Tr("Decision")},
+		From:     &cellInput{Cell: cells.From, Label: req.Tr("In force from")},
 		Timers:   limitInputs(cells.Timers),
 		States:   limitInputs(cells.States),
 	}
-	for i := range page.Faults {
-		fault := &page.Faults[i]
-		if fault.Code == "C35" { // its message has the names of states in the file, which the form does not show
-			fault.Message = req.Say(
+	for i := range page.Diagnostics {
+		diag := &page.Diagnostics[i]
+		if diag.Code == "C35" { // its message has the names of states in the file, which the form does not show
+			diag.Message = req.Tr(
 				"The steps together may take longer than this time limit. The time limit still applies, so shorten a step if you can.")
 		}
-		page.Form.locate(req, fault)
+		page.Form.locate(req, diag)
 	}
 }
 
 // conditionsInWords maps the source of each condition on a time limit to its description.
 func conditionsInWords(req *ui.Request, versions []*view.Procedure) map[string]string {
 	words := map[string]string{}
-	add := func(allowance procedure.Allowance) {
-		for _, limit := range allowance.Limits {
+	add := func(budget procedure.Budget) {
+		for _, limit := range budget.Limits {
 			if limit.When != nil {
 				words[limit.When.Source] = limit.When.Text().In(req.Lang)
 			}
@@ -102,32 +102,32 @@ func conditionsInWords(req *ui.Request, versions []*view.Procedure) map[string]s
 }
 
 // locate links a fault to the input that causes it, if there is one, and marks that input.
-func (f *cellForm) locate(req *ui.Request, fault *faultLine) {
+func (f *cellForm) locate(req *ui.Request, diag *diagnosticLine) {
 	for _, input := range slices.Concat([]*cellInput{f.Version, f.Fee, f.Decision, f.From}, f.Timers, f.States) {
 		// The linter reports a mismatch of units at the extension, but the user of the form has changed the limit.
-		extension, hasOtherUnit := input.extensionInOtherUnit(fault.Path)
+		extension, hasOtherUnit := input.extensionInOtherUnit(diag.Path)
 		if hasOtherUnit {
-			fault.Message = req.Say(
+			diag.Message = req.Tr(
 				"An officer can extend this time limit by %s, so the limit must be in the same kind of unit. Write it in that unit, or press “Edit the YAML” and change the extension in line %d too.",
-				extension.Text(), fault.Line)
+				extension.Text(), diag.Line)
 		}
 
 		// The linter's message about an empty time limit names the key in the file, which the form does not show.
-		if input.Value == "" && strings.Contains(input.Path, ".within") && input.contains(fault.Path) && !fault.Warning {
-			fault.Message = req.Say("This time limit is empty. Write a number and a unit, such as «5 working days».")
+		if input.Value == "" && strings.Contains(input.Path, ".within") && input.contains(diag.Path) && !diag.Warning {
+			diag.Message = req.Tr("This time limit is empty. Write a number and a unit, such as «5 working days».")
 		}
 
-		if hasOtherUnit || input.contains(fault.Path) {
-			fault.Cell = "c-" + input.Path
-			fault.Place = input.Label
-			input.IsInvalid = input.IsInvalid || !fault.Warning
+		if hasOtherUnit || input.contains(diag.Path) {
+			diag.Cell = "c-" + input.Path
+			diag.Place = input.Label
+			input.IsInvalid = input.IsInvalid || !diag.Warning
 			return
 		}
 	}
 }
 
 // contains reports whether a fault at path concerns the input. A fault about a whole list of limits, such as
-// "clocks.legal.within", concerns each of them.
+// "timers.legal.within", concerns each of them.
 func (in *cellInput) contains(path string) bool {
 	isInside := strings.HasPrefix(path+".", in.Path+".")
 	isOfList := strings.HasSuffix(path, ".within") && strings.HasPrefix(in.Path, path+".")

@@ -16,7 +16,7 @@ type sheetPart struct {
 	LeftOut [][]annex.LeftOut
 	// MoreLeftOut counts the rows that LeftOut omits.
 	MoreLeftOut int
-	Doubts      forms.FaultList[annex.Doubt]
+	Questions   forms.DiagnosticList[annex.Question]
 	// IsAccepted means that the user takes the procedures in doubt for new ones.
 	IsAccepted bool
 }
@@ -27,11 +27,11 @@ func (p *annexPage) isSheet() bool { return p.Report != nil && p.Report.Workshee
 // processSheet previews a catalogue sheet or, if the form confirms it, publishes all of its procedures or none.
 func processSheet(req *ui.Request, page *annexPage) error {
 	// The rows are grouped before the list is cut, so that a frequent reason does not hide the rare ones.
-	leftOut := forms.NewFaultList(slices.Concat(groupByReason(page.Report.LeftOut)...))
+	leftOut := forms.NewDiagnosticList(slices.Concat(groupByReason(page.Report.LeftOut)...))
 	page.Sheet = &sheetPart{
 		LeftOut:     groupByReason(leftOut.Shown),
 		MoreLeftOut: leftOut.More,
-		Doubts:      forms.NewFaultList(page.Report.Doubts),
+		Questions:   forms.NewDiagnosticList(page.Report.Questions),
 		IsAccepted:  req.R.PostForm.Has("accept"),
 	}
 	if page.Sheet.IsAccepted {

@@ -120,19 +120,19 @@ func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 	if table.Order > 0 {
 		// The steps take longer than the total, and the headline says so. Warning C35, which compares the steps with
 		// a timer, would mostly repeat that with the names of states.
-		before := len(page.Faults)
-		page.Faults = slices.DeleteFunc(page.Faults, func(f faultLine) bool { return f.Code == "C35" })
-		page.Warnings -= before - len(page.Faults)
+		before := len(page.Diagnostics)
+		page.Diagnostics = slices.DeleteFunc(page.Diagnostics, func(f diagnosticLine) bool { return f.Code == "C35" })
+		page.Warnings -= before - len(page.Diagnostics)
 	}
 
 	// The linter tells the author to write the key "decides", which the user of a table does not see.
 	if table.Decides == 0 {
 		askForDecidingStep(req, page)
 	}
-	for i := range page.Faults {
-		fault := &page.Faults[i]
-		fault.Cell, fault.Place = table.locate(fault.Path, req.Lang)
-		table.Invalid[fault.Cell] = table.Invalid[fault.Cell] || !fault.Warning
+	for i := range page.Diagnostics {
+		diag := &page.Diagnostics[i]
+		diag.Cell, diag.Place = table.locate(diag.Path, req.Lang)
+		table.Invalid[diag.Cell] = table.Invalid[diag.Cell] || !diag.Warning
 	}
 	page.Table = table
 }
@@ -151,10 +151,10 @@ func (t *editorTable) insertEmptyStep(after int) {
 
 // askForDecidingStep rewords the faults that tell the author of a file to write the key decides.
 func askForDecidingStep(req *ui.Request, p *editorPage) {
-	for i := range p.Faults {
-		if f := &p.Faults[i]; f.Cause == source.CauseDecidingStep {
+	for i := range p.Diagnostics {
+		if f := &p.Diagnostics[i]; f.Cause == source.CauseDecidingStep {
 			f.Path = "steps"
-			f.Message = req.Say("Choose the one step that decides the case.")
+			f.Message = req.Tr("Choose the one step that decides the case.")
 		}
 	}
 }
@@ -169,9 +169,9 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 	for _, class := range t.Classes {
 		switch {
 		case keys[0] == "within_in" && keys[1] == class.Name:
-			return "c-total-" + class.Name, ui.Say(lang, "Total time: %s", class.Title)
+			return "c-total-" + class.Name, ui.Tr(lang, "Total time: %s", class.Title)
 		case step >= 0 && keys[2] == "within_in" && keys[3] == class.Name:
-			return fmt.Sprint("c-in", step+1, "-", class.Name), ui.Say(lang, "%s, step %d", class.Title, step+1)
+			return fmt.Sprint("c-in", step+1, "-", class.Name), ui.Tr(lang, "%s, step %d", class.Title, step+1)
 		}
 	}
 
@@ -180,7 +180,7 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 		return "c-" + keys[0], name.In(lang)
 	}
 	if name, isCell := stepCellNames[keys[2]]; isCell && step >= 0 {
-		return fmt.Sprint("c-", keys[2], step+1), ui.Say(lang, "%s, step %d", name.In(lang), step+1)
+		return fmt.Sprint("c-", keys[2], step+1), ui.Tr(lang, "%s, step %d", name.In(lang), step+1)
 	}
 	return "", ""
 }

@@ -1,3 +1,3 @@
-// Package forms builds and reads the forms of the pages. A [MoveForm] collects the input for a move of a case, and
+// Package forms builds and reads the forms of the pages. A [TransitionForm] collects the input for a move of a case, and
 // [Inputs] ask any other questions.
 package forms

@@ -148,7 +148,7 @@ func (in *Input) Offers(value string) bool {
 // Refuse notes the first problem with a posted answer.
 func (in *Input) Refuse(msg i18n.Msg, args ...any) {
 	if in.Form.Posted != nil && in.Problem == "" {
-		in.Problem = ui.Say(in.Form.Language, msg, args...)
+		in.Problem = ui.Tr(in.Form.Language, msg, args...)
 	}
 }
 

@@ -163,18 +163,18 @@ func IsRefusal(err error) bool {
 	return isRefusedCommand || isBadInput || errors.Is(err, errs.ErrQuota) || web.IsClockUntrusted(err)
 }
 
-// MaxListedFaults is how many errors or questions a page lists about an uploaded or pasted table. The others come into
+// MaxListedDiagnostics is how many errors or questions a page lists about an uploaded or pasted table. The others come into
 // view as those are dealt with.
-const MaxListedFaults = 100
+const MaxListedDiagnostics = 100
 
-// FaultList is the start of a list of errors or questions, with the number of those that are not shown.
-type FaultList[T any] struct {
+// DiagnosticList is the start of a list of errors or questions, with the number of those that are not shown.
+type DiagnosticList[T any] struct {
 	Shown []T
 	More  int
 }
 
-// NewFaultList keeps the first [MaxListedFaults] errors, and counts the rest.
-func NewFaultList[T any](all []T) FaultList[T] {
-	shown := ui.FirstN(all, MaxListedFaults)
-	return FaultList[T]{Shown: shown, More: len(all) - len(shown)}
+// NewDiagnosticList keeps the first [MaxListedDiagnostics] errors, and counts the rest.
+func NewDiagnosticList[T any](all []T) DiagnosticList[T] {
+	shown := ui.FirstN(all, MaxListedDiagnostics)
+	return DiagnosticList[T]{Shown: shown, More: len(all) - len(shown)}
 }

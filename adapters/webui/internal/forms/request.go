@@ -24,8 +24,8 @@ func RequestLinks(req *ui.Request, c *view.CaseDetail, child *view.Child) (links
 			links = append(links, RequestLink{title, ui.CaseURL(c.Number) + "?" + query.Encode() + "#do"})
 		}
 	}
-	add(engine.ExtendRequest, req.Say("Give more time"))
-	add(engine.RecallRequest, req.Say("request::Recall"))
+	add(engine.ExtendRequest, req.Tr("Give more time"))
+	add(engine.RecallRequest, req.Tr("request::Recall"))
 	return links
 }
 
@@ -38,7 +38,7 @@ func offersRequest(option *view.Option, name string) bool {
 }
 
 // completeRequestForm adapts the form that asks for, extends or recalls a request.
-func completeRequestForm(req *ui.Request, form *MoveForm) {
+func completeRequestForm(req *ui.Request, form *TransitionForm) {
 	// A link fills the form in for its own request, and a saved draft would take the place of that.
 	form.HasNoDraft = true
 
@@ -56,9 +56,9 @@ func completeRequestForm(req *ui.Request, form *MoveForm) {
 
 		switch {
 		case choosesRequest && offersAdvice:
-			field.Advice = req.Say("An office that is asked for a further opinion gets all documents and values.")
+			field.Advice = req.Tr("An office that is asked for a further opinion gets all documents and values.")
 		case isDue(*field) && offersAdvice:
-			field.Advice = req.Say("(only for a further opinion)")
+			field.Advice = req.Tr("(only for a further opinion)")
 		}
 	}
 }

@@ -20,8 +20,8 @@ type RulingLine struct {
 
 // RulingLines returns the rulings that stand in a case, in the order in which they apply.
 func RulingLines(req *ui.Request, c *view.CaseDetail) (lines []RulingLine) {
-	for _, seq := range c.Account.Rulings {
-		entry := &c.Journal[seq-1]
+	for _, seq := range c.Breakdown.Rulings {
+		entry := &c.History[seq-1]
 		lines = append(lines, RulingLine{
 			Seq:      seq,
 			Action:   entry.Brief.Action,
@@ -43,18 +43,18 @@ func RulingURL(number string, given url.Values) string {
 func IsRuling(option *view.Option) bool { return option.Event == engine.Rule && option.Builtin }
 
 // completeRulingForm adds the defaults to the choices of a ruling's form, and the advice on its reason.
-func completeRulingForm(req *ui.Request, form *MoveForm) {
+func completeRulingForm(req *ui.Request, form *TransitionForm) {
 	// Each link fills the form in for its own row, and a saved draft would take the place of that.
 	form.HasNoDraft = true
 
 	for i := range form.Fields {
 		switch field := &form.Fields[i]; field.Name {
 		case ValuePrefix + casefile.RulingHeldBy:
-			field.offerDefault(req.Say("No one officer: the whole period"))
+			field.offerDefault(req.Tr("No one officer: the whole period"))
 		case ValuePrefix + casefile.RulingCharge:
-			field.offerDefault(req.Say("None: the time had an objective cause, and is excused"))
+			field.offerDefault(req.Tr("None: the time had an objective cause, and is excused"))
 		case ValuePrefix + engine.KeyReason:
-			field.Advice = req.Say("Colleagues can read the reason. Cite a sick note by its number, and do not name the illness.")
+			field.Advice = req.Tr("Colleagues can read the reason. Cite a sick note by its number, and do not name the illness.")
 		}
 	}
 }

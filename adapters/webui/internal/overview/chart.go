@@ -8,38 +8,38 @@ import (
 
 // districtCharts returns the charts of one district.
 func (b *overviewBuilder) districtCharts() []weekChart {
-	overdue := b.chart(b.Say("Overdue, of those pending"), "danger", func(w report.WeekCount) ui.Figure {
+	overdue := b.chart(b.Tr("Overdue, of those pending"), "danger", func(w report.WeekCount) ui.Figure {
 		return b.workloadAfter(w).Overdue
 	})
 	overdue.Whole = b.workloadAfter(b.doc.InPeriod).Pending
 	overdue.Whole.Text = b.wholeOf(overdue.Whole.N)
-	overdue.Note = b.Say("chart::now")
+	overdue.Note = b.Tr("chart::now")
 	if b.isOver(b.doc.Period) {
-		overdue.Note = b.Say("at the end of the period")
+		overdue.Note = b.Tr("at the end of the period")
 	}
 
-	excess := b.chart(b.Say("officer::Excess"), "warning", func(w report.WeekCount) ui.Figure {
-		return b.excess(w.ExcessSeconds, view.Query{Report: view.ReportFilter{ExcessIn: w.Week}})
+	overrun := b.chart(b.Tr("officer::Excess"), "warning", func(w report.WeekCount) ui.Figure {
+		return b.overrun(w.OverrunSeconds, view.Query{Report: view.ReportFilter{OverrunIn: w.Week}})
 	})
-	return []weekChart{b.receivedChart(), b.lateChart(), overdue, excess}
+	return []weekChart{b.receivedChart(), b.lateChart(), overdue, overrun}
 }
 
 // provinceCharts returns the charts of several districts, whose weeks have neither workloads nor excess.
 func (b *overviewBuilder) provinceCharts() []weekChart {
-	onTime := b.chart(b.Say("On time"), "", func(w report.WeekCount) ui.Figure {
+	onTime := b.chart(b.Tr("On time"), "", func(w report.WeekCount) ui.Figure {
 		return b.count(w.OnTime, view.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})
 	})
 	return []weekChart{b.receivedChart(), onTime, b.lateChart()}
 }
 
 func (b *overviewBuilder) receivedChart() weekChart {
-	return b.chart(b.Say("chart::Received"), "", func(w report.WeekCount) ui.Figure {
+	return b.chart(b.Tr("chart::Received"), "", func(w report.WeekCount) ui.Figure {
 		return b.count(w.Received, view.Query{Report: view.ReportFilter{ReceivedIn: w.Week}})
 	})
 }
 
 func (b *overviewBuilder) lateChart() weekChart {
-	return b.chart(b.Say("period::Late"), "danger", func(w report.WeekCount) ui.Figure {
+	return b.chart(b.Tr("period::Late"), "danger", func(w report.WeekCount) ui.Figure {
 		return b.count(w.Missed, view.Query{Report: view.ReportFilter{MissedIn: w.Week}})
 	})
 }
@@ -81,5 +81,5 @@ func (b *overviewBuilder) wholeOf(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return b.Say("whole::of %s", ui.GroupDigits(n, b.Lang))
+	return b.Tr("whole::of %s", ui.GroupDigits(n, b.Lang))
 }

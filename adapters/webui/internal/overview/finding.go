@@ -15,16 +15,16 @@ type findingsLine struct {
 	Circling ui.Figure // the cases that are in a loop
 	StepLate ui.Figure
 
-	// Habits belong to no case, and nobody is asked to answer them.
-	Habits          []report.UnitHabits
-	AreHabitsUnread bool
+	// Patterns belong to no case, and nobody is asked to answer them.
+	Patterns          []report.UnitPatterns
+	ArePatternsUnread bool
 }
 
 // findings sums up the overview's unanswered findings, and adds its loops, late steps and office habits.
 func (b *overviewBuilder) findings() *findingsLine {
 	total := b.doc.Total()
 	line := &findingsLine{
-		Circling: b.count(total.Circulating, view.Query{Report: view.ReportFilter{Circulating: true}}),
+		Circling: b.count(total.Looping, view.Query{Report: view.ReportFilter{Looping: true}}),
 		StepLate: b.count(total.StepLate, view.Query{Report: view.ReportFilter{StepLate: true}}),
 	}
 
@@ -41,14 +41,14 @@ func (b *overviewBuilder) findings() *findingsLine {
 		}
 		// Habits are found in units and not in cases, so they are listed apart. The overview omits them if it could not
 		// look for them, as when the district's log is corrupt.
-		if family.Family == finding.OfficeHabits {
-			line.Habits = family.Units
-			line.AreHabitsUnread = family.IsOmitted
+		if family.Family == finding.OfficePatterns {
+			line.Patterns = family.Units
+			line.ArePatternsUnread = family.IsOmitted
 		}
 	}
 
 	line.Total = b.count(findings, view.Query{Report: view.ReportFilter{FoundIn: b.doc.Period, Unanswered: true}})
-	line.Total.Text = b.InCases(b.Say("%d unanswered {finding|findings}", findings), findings, len(cases))
+	line.Total.Text = b.InCases(b.Tr("%d unanswered {finding|findings}", findings), findings, len(cases))
 	return line
 }
 
@@ -59,6 +59,6 @@ func (b *overviewBuilder) unanswered(family *report.FamilyCount) ui.Figure {
 	}
 	counted := b.count(family.Unanswered, query)
 	count := b.InCases(counted.Text, counted.N, len(family.UnansweredCases))
-	counted.Text = b.Say("%s (%s)", family.Family.Title(), count)
+	counted.Text = b.Tr("%s (%s)", family.Family.Title(), count)
 	return counted
 }

@@ -23,7 +23,7 @@ type officerPage struct {
 	Dateline               string
 	Name                   string
 	Work                   ui.Figure // the steps of the period
-	Excess                 string    // the end of the headline, or "" if the officer has no excess
+	Overrun                string    // the end of the headline, or "" if the officer has no excess
 
 	Pending, Overdue, StepLate ui.Figure
 	Absences                   []string // sentences about their leave, and about whom they covered for
@@ -41,8 +41,8 @@ type officerPage struct {
 // chargedRow is a case with an excess of the officer.
 type chargedRow struct {
 	caselist.Row
-	IsOwn  bool // the officer still holds it
-	Excess string
+	IsOwn   bool // the officer still holds it
+	Overrun string
 }
 
 // maxChargedRows is the most cases with excess that an officer's page lists.
@@ -120,10 +120,10 @@ func (b *officerBuilder) page() officerPage {
 		Steps:   b.stepRows(),
 		Visits:  b.visitRows(),
 		AllCases: b.cases(len(log.Charged), view.Query{
-			Report: view.ReportFilter{ExcessIn: log.Period, Charged: log.Officer},
+			Report: view.ReportFilter{OverrunIn: log.Period, Charged: log.Officer},
 		}),
 	}
-	page.Work.Text = b.InCases(b.Say("%d {step|steps}", log.Steps), log.Steps, log.Worked.All)
+	page.Work.Text = b.InCases(b.Tr("%d {step|steps}", log.Steps), log.Steps, log.Worked.All)
 	page.Charts = b.charts()
 
 	// An officer who had no role in the period has no unit, and a unit may have been dissolved since. The title of the
@@ -132,8 +132,8 @@ func (b *officerBuilder) page() officerPage {
 		page.UnitTitle = unit.Title
 	}
 	if len(log.Charged) > 0 {
-		excess := render.FormatExcess(log.ExcessSeconds, b.Lang)
-		page.Excess = b.Say("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), excess)
+		overrun := render.FormatOverrun(log.OverrunSeconds, b.Lang)
+		page.Overrun = b.Tr("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), overrun)
 	}
 
 	// The page that reassigns cases looks for the officer in the user's own district. So it is offered only for that
@@ -173,7 +173,7 @@ func (b *officerBuilder) workingDays() (days []calendar.Date) {
 func (b *officerBuilder) dateline() string {
 	first, last, _ := b.log.Period.Dates() // WorkLog has checked it
 	zone := b.calendar.Zone()
-	dates := b.Say("dates::%s to %s", zone.FormatDate(first), zone.FormatDate(last))
+	dates := b.Tr("dates::%s to %s", zone.FormatDate(first), zone.FormatDate(last))
 
 	days := b.workingDays()
 	if len(days) == 0 {
@@ -185,7 +185,7 @@ func (b *officerBuilder) dateline() string {
 			present++
 		}
 	}
-	return dates + " · " + b.Say("present on %[2]d of %[1]d working {day|days}", len(days), present)
+	return dates + " · " + b.Tr("present on %[2]d of %[1]d working {day|days}", len(days), present)
 }
 
 // absences describes the officer's leave, and the leave of others for which they were the substitute. It counts the
@@ -205,12 +205,12 @@ func (b *officerBuilder) absences() (sentences []string) {
 		case count == 0: // the leave touches none of those days
 		case isOwn && leave.Substitute != "":
 			substitute := b.district.OfficerName(leave.Substitute)
-			sentences = append(sentences, b.Say("Was on leave on %d {day|days}, covered by %s.", count, substitute))
+			sentences = append(sentences, b.Tr("Was on leave on %d {day|days}, covered by %s.", count, substitute))
 		case isOwn:
-			sentences = append(sentences, b.Say("Was on leave on %d {day|days}, without a substitute.", count))
+			sentences = append(sentences, b.Tr("Was on leave on %d {day|days}, without a substitute.", count))
 		case leave.Substitute == b.log.Officer:
 			absent := b.district.OfficerName(leave.Officer)
-			sentences = append(sentences, b.Say("Covered for %[2]s on %[1]d {day|days}.", count, absent))
+			sentences = append(sentences, b.Tr("Covered for %[2]s on %[1]d {day|days}.", count, absent))
 		}
 	}
 	return sentences
@@ -220,35 +220,35 @@ func (b *officerBuilder) absences() (sentences []string) {
 func (b *officerBuilder) charts() []weekChart {
 	log := b.log
 	charged := func(n int, period view.Period) ui.Figure {
-		return b.cases(n, view.Query{Report: view.ReportFilter{ExcessIn: period, Charged: log.Officer}})
+		return b.cases(n, view.Query{Report: view.ReportFilter{OverrunIn: period, Charged: log.Officer}})
 	}
 
-	steps := b.chart(b.Say("Steps, finished or not"), "", func(w report.OfficerWeek) ui.Figure {
+	steps := b.chart(b.Tr("Steps, finished or not"), "", func(w report.OfficerWeek) ui.Figure {
 		return b.work(w.Steps, w.Worked.All, view.Query{Report: view.ReportFilter{WorkedIn: w.Week}})
 	})
 	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
 		// A median of whole numbers is whole, or a half.
 		text := ui.GroupDigits(int(*median), b.Lang)
 		if hasHalf := *median > float64(int64(*median)); hasHalf {
-			text = b.Say("number::%d.%d", int(*median), 5)
+			text = b.Tr("number::%d.%d", int(*median), 5)
 		}
-		steps.Note = b.Say("the unit's median is %s", text)
+		steps.Note = b.Tr("the unit's median is %s", text)
 	}
 
-	returns := b.chart(b.Say("Cases sent back"), "", func(w report.OfficerWeek) ui.Figure {
+	returns := b.chart(b.Tr("Cases sent back"), "", func(w report.OfficerWeek) ui.Figure {
 		return b.work(w.Returns, w.Worked.Returned, view.Query{
 			Report: view.ReportFilter{WorkedIn: w.Week, SentBack: true},
 		})
 	})
-	cases := b.chart(b.Say("Cases with excess"), "warning", func(w report.OfficerWeek) ui.Figure {
+	cases := b.chart(b.Tr("Cases with excess"), "warning", func(w report.OfficerWeek) ui.Figure {
 		return charged(w.Cases, w.Week)
 	})
-	excess := b.chart(b.Say("officer::Excess"), "warning", func(w report.OfficerWeek) ui.Figure {
-		amount := charged(int(w.ExcessSeconds), w.Week)
-		amount.Text = render.FormatExcess(w.ExcessSeconds, b.Lang)
+	overrun := b.chart(b.Tr("officer::Excess"), "warning", func(w report.OfficerWeek) ui.Figure {
+		amount := charged(int(w.OverrunSeconds), w.Week)
+		amount.Text = render.FormatOverrun(w.OverrunSeconds, b.Lang)
 		return amount
 	})
-	return []weekChart{steps, returns, cases, excess}
+	return []weekChart{steps, returns, cases, overrun}
 }
 
 // chart draws a figure of each of the log's weeks, below that of the period.
@@ -262,12 +262,12 @@ func (b *officerBuilder) chart(title, tone string, figureOf func(report.OfficerW
 
 	chart := newWeekChart(b.Request, title, tone, log.Period, values)
 	chart.Figure = figureOf(report.OfficerWeek{
-		Week:          log.Period,
-		Steps:         log.Steps,
-		Returns:       log.Returns,
-		Cases:         len(log.Charged),
-		ExcessSeconds: log.ExcessSeconds,
-		Worked:        log.Worked,
+		Week:           log.Period,
+		Steps:          log.Steps,
+		Returns:        log.Returns,
+		Cases:          len(log.Charged),
+		OverrunSeconds: log.OverrunSeconds,
+		Worked:         log.Worked,
 	})
 	return chart
 }
@@ -298,8 +298,8 @@ func (b *officerBuilder) chargedRows(client *engine.Client) (rows []chargedRow, 
 }
 
 func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.ChargedCase) chargedRow {
-	row := chargedRow{Row: caselist.NewRow(b.Request, listed), Excess: b.Hours(charged.ExcessSeconds)}
-	row.IsOwn = ui.Deref(ui.Deref(listed.Holder).Officer) == b.log.Officer
+	row := chargedRow{Row: caselist.NewRow(b.Request, listed), Overrun: b.Hours(charged.OverrunSeconds)}
+	row.IsOwn = ui.Deref(ui.Deref(listed.Assignee).Officer) == b.log.Officer
 	if charged.IsPending {
 		return row
 	}
@@ -308,9 +308,9 @@ func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.Char
 	if ui.Deref(listed.Outcome) == string(procedure.Transferred) { // the row says so, and nothing was settled
 		return row
 	}
-	row.Left = b.Say("Settled on time")
+	row.Left = b.Tr("Settled on time")
 	if charged.IsLate {
-		row.Left = b.Say("Settled late")
+		row.Left = b.Tr("Settled late")
 	}
 	return row
 }

@@ -88,7 +88,7 @@ func (b *officerBuilder) visitRows() (rows []visitRow) {
 			Did:       item.Did,
 			Received:  view.FormatTime(item.Received, item.Zone),
 			Held:      b.Hours(int64(item.Held)),
-			IsOver:    item.Excess > 0,
+			IsOver:    item.Overrun > 0,
 		}
 		if item.Finished { // Done is nil unless this officer made the move that ended the visit
 			row.Done = view.FormatTime(*item.Done, item.Zone)

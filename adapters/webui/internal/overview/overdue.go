@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/auth"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -20,10 +20,10 @@ type overdueRow struct {
 	Delay            string // "Overdue by 16 h"
 	URL, Name, Title string // Name is the applicant's, or else the number of the case
 	Returns          int    // how often it was sent back
-	Holder, Step     string
+	Assignee, Step   string
 	Reminder         string // who has reminded the holder and when, or why nobody can
 	Shares           []shareCell
-	Move             *ui.MoveButton
+	Transition       *ui.TransitionButton
 }
 
 // shareCell is a party's share of the lateness of a case. Only an officer has a URL.
@@ -65,27 +65,27 @@ func (b *overviewBuilder) overdueRows() ([]overdueRow, error) {
 
 func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCase) overdueRow {
 	listed := caselist.NewRow(b.Request, c)
-	holder := ui.Deref(c.Holder)
+	assignee := ui.Deref(c.Assignee)
 	// The holder is the other office that is doing the step, or else the officer, or else the unit of an unclaimed
 	// case. The user's own name is not replaced by "Me", because the page is handed round.
-	holderName := cmp.Or(ui.Deref(c.AtOffice()).Label, holder.OfficerLabel(), holder.UnitTitle, holder.Unit)
+	assigneeName := cmp.Or(ui.Deref(c.AtOffice()).Label, assignee.OfficerLabel(), assignee.UnitTitle, assignee.Unit)
 	switch {
 	case len(overdue.Awaited) > 0:
-		holderName = b.Say("Waiting for %s", strings.Join(overdue.Awaited, "; "))
+		assigneeName = b.Tr("Waiting for %s", strings.Join(overdue.Awaited, "; "))
 	case c.WaitsFor != nil && c.AtOffice() == nil: // the table of units counts it in this row, and for no officer
-		holderName = b.Say("Waiting for an applicant, a date or a request")
+		assigneeName = b.Tr("Waiting for an applicant, a date or a request")
 	}
 
 	row := overdueRow{
-		Delay:    listed.Left,
-		URL:      listed.URL,
-		Name:     cmp.Or(listed.Applicant, listed.Number),
-		Title:    ui.ShortTitle(c.Heading()),
-		Returns:  ui.Deref(c.Latest.Handover).Return,
-		Holder:   holderName,
-		Step:     c.StateTitle,
-		Reminder: b.reminder(c),
-		Move:     b.followUpMove(c),
+		Delay:      listed.Left,
+		URL:        listed.URL,
+		Name:       cmp.Or(listed.Applicant, listed.Number),
+		Title:      ui.ShortTitle(c.Heading()),
+		Returns:    ui.Deref(c.Latest.Handover).Return,
+		Assignee:   assigneeName,
+		Step:       c.StateTitle,
+		Reminder:   b.reminder(c),
+		Transition: b.followUpTransition(c),
 	}
 
 	for _, share := range ui.FirstN(overdue.Shares, caselist.MaxShareCells) {
@@ -98,12 +98,12 @@ func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCa
 func (b *overviewBuilder) reminder(c *view.ListedCase) string {
 	// A request in the district itself is a case of its own, whose holder can be reminded.
 	if office := c.AtOffice(); office != nil && ui.Deref(office.District) != b.district.District {
-		return b.Say("A reminder cannot be sent from here: call or write to that office.")
+		return b.Tr("A reminder cannot be sent from here: call or write to that office.")
 	}
 
 	// A case has at most one reminder. Its other prompts are requests for explanations, which the row has no cell for.
 	for _, prompt := range c.Prompts {
-		if prompt.Kind == casefile.Reminded {
+		if prompt.Kind == journal.Reminded {
 			return i18n.Capitalise(prompt.Message)
 		}
 	}
@@ -125,19 +125,19 @@ func (b *overviewBuilder) shareCell(share view.Share) shareCell {
 	return cell
 }
 
-// followUpMove returns what the user can do about a late case, or nil. It offers no second reminder on one day.
-func (b *overviewBuilder) followUpMove(c *view.ListedCase) *ui.MoveButton {
+// followUpTransition returns what the user can do about a late case, or nil. It offers no second reminder on one day.
+func (b *overviewBuilder) followUpTransition(c *view.ListedCase) *ui.TransitionButton {
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
-		return p.Kind == casefile.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
+		return p.Kind == journal.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
 	})
 
 	switch {
 	case forms.IsPossible(c.Next, engine.AcceptAnswer):
-		return &ui.MoveButton{Title: b.Say("Read the answer"), FormURL: ui.CaseURL(c.Number)}
-	case ui.Deref(c.Holder).Officer == nil && forms.IsPossible(c.Next, engine.Assign):
-		return &ui.MoveButton{Title: b.Say("Assign"), FormURL: ui.FormURL(c.Number, engine.Assign)}
+		return &ui.TransitionButton{Title: b.Tr("Read the answer"), FormURL: ui.CaseURL(c.Number)}
+	case ui.Deref(c.Assignee).Officer == nil && forms.IsPossible(c.Next, engine.Assign):
+		return &ui.TransitionButton{Title: b.Tr("Assign"), FormURL: ui.FormURL(c.Number, engine.Assign)}
 	case isRemindedToday || !forms.IsPossible(c.Next, engine.Remind):
 		return nil
 	}
-	return &ui.MoveButton{Title: b.Say("Remind"), FormURL: ui.FormURL(c.Number, engine.Remind)}
+	return &ui.TransitionButton{Title: b.Tr("Remind"), FormURL: ui.FormURL(c.Number, engine.Remind)}
 }

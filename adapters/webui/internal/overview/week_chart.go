@@ -76,12 +76,12 @@ func newWeekChart(req *ui.Request, title, tone string, period view.Period, value
 	chart.Label = title + ". " + strings.Join(tooltips, "; ")
 
 	if len(values) > 1 {
-		chart.First = req.Say("From %s", mondayLabel(req, values[0].week))
+		chart.First = req.Tr("From %s", mondayLabel(req, values[0].week))
 	}
 	last := values[len(values)-1].week
-	chart.Last = req.Say("Week of %s", mondayLabel(req, last))
+	chart.Last = req.Tr("Week of %s", mondayLabel(req, last))
 	if last == view.WeekOf(req.Cal.DateOf(req.Now)) {
-		chart.Last = req.Say("This week")
+		chart.Last = req.Tr("This week")
 	}
 	return chart
 }

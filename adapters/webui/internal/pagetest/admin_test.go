@@ -23,7 +23,7 @@ func newAdministered(t *testing.T) (act *fixture, number string) {
 	act.load(file)
 	act.load(strings.ReplaceAll(file, "xa-a", "xa-b"))
 	number = act.fileCase("Trần Thị Nở")
-	act.move(number, "binh", engine.Claim)
+	act.transition(number, "binh", engine.Claim)
 	return act, number
 }
 
@@ -148,7 +148,7 @@ func TestAPreviewNamesAStrandedSignature(t *testing.T) {
 	file := strings.Replace(wardFile, "roles: {desk", "  van-phong: {title: Văn phòng | Office, officers: {khoa: [administrator]}}\nroles: {desk", 1)
 	act.load(file)
 	number := act.fileCase("Trần Thị Nở")
-	act.move(number, "binh", "submit")
+	act.transition(number, "binh", "submit")
 	absence := func(officer, substitute string) response {
 		return act.post("khoa", "/admin/absence?officer="+officer, url.Values{"from": {"2026-11-17"}, "to": {"2026-11-20"}, "substitute": {substitute}})
 	}
@@ -174,7 +174,7 @@ func TestAMergerKeepsAHead(t *testing.T) {
 func TestAClosureShowsWhichCasesStopBeingLate(t *testing.T) {
 	act, number := newAdministered(t)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3))) // the step was due on Wednesday
-	act.move(number, "binh", "withdraw")
+	act.transition(number, "binh", "withdraw")
 	storm := url.Values{"date": {"2026-11-17"}, "reason": {"Bão"}}
 	act.change("/admin/closure", storm, "Hồ sơ sẽ không còn bị tính trễ hạn", number, "19/11/2026")
 }
@@ -187,7 +187,7 @@ func TestANewcomerGetsNoIDOfALeaver(t *testing.T) {
 	act.expect(join(), http.StatusOK, "Phiếu mời", "<b>mydt</b>", "/password?invitation=xa-a.")
 	act.expectFile("desk: [mot-cua, lanh-dao]")
 	act.change("/admin/departure?officer=mydt", url.Values{})
-	act.check(admin.For(act.in("xa-a")).ForgetOfficer(t.Context(), "mydt"))
+	act.check(admin.For(act.in("xa-a")).EraseOfficer(t.Context(), "mydt"))
 	act.expect(join(), http.StatusOK, "<b>mydt2</b>")
 }
 

@@ -24,7 +24,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.fileCase("Lê Văn Tám")
-	p.move(number, "an", "submit")
+	p.transition(number, "an", "submit")
 	p.expect(p.get("an", "/audit"), 200, `Kiểm tra ngay</button>`, `<a href="/audit" aria-current="page">`)
 	p.expect(p.post("binh", "/audit", nil), http.StatusForbidden)
 	p.post("an", "/audit", nil)
@@ -86,8 +86,8 @@ func TestAnInspectorDrawsASample(t *testing.T) {
 func TestAReplayStaysInTheJournal(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileForSignature(1)[0]
-	act.move(number, "chi", "send_back")
+	act.transition(number, "chi", "send_back")
 	address := "/cases/" + number
-	act.expect(act.get("an", address+"?journal&entry=2"), 200,
-		`rel="prev" href="`+address+`?entry=1&journal"`, `rel="next" href="`+address+`?entry=3&journal"`)
+	act.expect(act.get("an", address+"?history&entry=2"), 200,
+		`rel="prev" href="`+address+`?entry=1&history"`, `rel="next" href="`+address+`?entry=3&history"`)
 }

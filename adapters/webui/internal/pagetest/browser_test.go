@@ -60,11 +60,11 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "| Permit\n", "| Permit"+strings.Repeat(" to build", 9)+"\n", 1))
 	number := p.fileCase(strings.Repeat("Nguyễn ", 11) + strings.Repeat("Nguyễn", 13))
 	for range 20 {
-		p.move(number, "an", "submit")
-		p.move(number, "chi", "send_back")
+		p.transition(number, "an", "submit")
+		p.transition(number, "chi", "send_back")
 	}
 	p.fileCase("Lê Văn Tám")
-	p.move(number, "an", "claim")
+	p.transition(number, "an", "claim")
 	frames := "<!doctype html>"
 	pages := []string{
 		"/",
@@ -100,7 +100,7 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	file.value = file.value.replace("to: sign}", "to: nowhere}")
 	file.dispatchEvent(new Event("input", {bubbles: true}))
 	setTimeout(() => {
-		const led = page.querySelector("#faults a")
+		const led = page.querySelector("#diagnostics a")
 		led.click()
 		document.body.append(` + "`typed: ${led.textContent}: ${file.value.slice(file.selectionStart, file.selectionEnd)}`" + `)
 		setTimeout(() => {
@@ -154,7 +154,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Lê Văn Tám")
 	p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "claim")
+	p.transition(number, "an", "claim")
 	pages := []string{
 		"/",
 		"/?tab=unit",

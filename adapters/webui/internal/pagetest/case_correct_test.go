@@ -55,8 +55,8 @@ func TestValueIsCorrectedAfterAPreview(t *testing.T) {
 func TestAttachmentIsReplacedInOneStep(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "ask")
-	p.move(number, "an", "bring")
+	p.transition(number, "an", "ask")
+	p.transition(number, "an", "bring")
 	page := p.get("binh", "/cases/"+number+"/correct?field=drawing")
 	page = p.correct("binh", page, number, engine.Correct, url.Values{"paper.drawing": {"on"}, "value.reason": {"Quét nhầm"}})
 	p.expect(page, http.StatusOK, "<dt>Bản vẽ</dt><dd>Đã nhận bản giấy</dd>")
@@ -69,9 +69,9 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 	page := p.get("binh", "/cases/"+number+"/correct")
 	p.expect(page, http.StatusOK, ">Gửi để xác nhận</button>", "Nguyễn Văn An")
 	refused := p.correct("binh", page, number, engine.Void, url.Values{})
-	p.expect(refused, http.StatusUnprocessableEntity, `class="notice fault"`, " open><summary>Tiếp nhận nhầm hoặc trùng")
+	p.expect(refused, http.StatusUnprocessableEntity, `class="notice is-error"`, " open><summary>Tiếp nhận nhầm hoặc trùng")
 	mistyped := p.correct("binh", page, number, engine.Void, url.Values{"value.reason": {"Nhầm thủ tục"}, "value." + engine.KeyDuplicateOf: {"0099"}})
-	p.expect(mistyped, http.StatusNotFound, `class="notice fault"`, `value="0099"`, ">Nhầm thủ tục</textarea>")
+	p.expect(mistyped, http.StatusNotFound, `class="notice is-error"`, `value="0099"`, ">Nhầm thủ tục</textarea>")
 	page = p.correct("binh", refused, number, engine.Void, url.Values{"value.reason": {"Nhầm thủ tục"}})
 	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", ">Rút đề nghị</a>")
 
@@ -93,7 +93,7 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 func TestEndedCaseIsReopened(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "binh", "withdraw")
+	p.transition(number, "binh", "withdraw")
 	p.correct("binh", p.get("binh", "/cases/"+number+"/correct"), number, engine.Reopen, url.Values{"value.reason": {"Rút nhầm hồ sơ"}})
 	p.check(p.RunOnce(t.Context()))
 	p.expect(p.get("an", "/"), http.StatusOK, "1 việc đang chờ", ">Xem đề nghị</a>")
@@ -133,10 +133,10 @@ func TestReceptionShowsTheFormOfTheDayOfReceipt(t *testing.T) {
 	form.Del("reload")
 	form.Del("number.floors")
 	form.Set("later", "1")
-	const doubt = "Hồ sơ theo phiên bản 1 của thủ tục chỉ vì một thời điểm nhận sớm hơn"
+	const caveat = "Hồ sơ theo phiên bản 1 của thủ tục chỉ vì một thời điểm nhận sớm hơn"
 	page = p.submit("binh", "/reception", form)
-	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", doubt)
-	p.expect(p.get("an", "/"), http.StatusOK, doubt)
+	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", caveat)
+	p.expect(p.get("an", "/"), http.StatusOK, caveat)
 	number := regexp.MustCompile(`/cases/([^/"?#]+)/`).FindStringSubmatch(page.text)[1]
 	p.expect(p.get("an", "/cases/"+number+"?do="+engine.Decline), http.StatusOK, "phiên bản áp dụng nếu không có thời điểm đã nêu")
 }
@@ -165,7 +165,7 @@ func newExtended(t *testing.T) (act *fixture, number string) {
 		"      measure:", "      inspect: {title: Xác minh | Inspect, at_most: 1, extends: {legal: 10 working days}}\n      measure:",
 	).Replace(permit))
 	number = act.fileCase("Trần Thị Nở")
-	act.move(number, "binh", "inspect")
+	act.transition(number, "binh", "inspect")
 	return act, number
 }
 

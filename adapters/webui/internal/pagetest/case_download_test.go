@@ -105,8 +105,8 @@ func TestDownloadMarksHiddenAndErasedValues(t *testing.T) {
 	kept, erased := act.fileCase("Trần Thị Nở"), act.fileCase("Lê Văn Tám")
 	_, err := act.in("xa-a").Do(t.Context(), kept, engine.Command{Event: "measure", Actor: "an", Input: map[string]any{"floors": 3}})
 	act.check(err)
-	act.move(erased, "an", "ask") // its reason is no value of the form
-	act.move(erased, "an", "withdraw")
+	act.transition(erased, "an", "ask") // its reason is no value of the form
+	act.transition(erased, "an", "withdraw")
 	erasure := map[string]any{engine.KeyField: "owner", engine.KeyReason: "Theo đề nghị"}
 	_, err = act.in("xa-a").Do(t.Context(), erased, engine.Command{Event: engine.Erase, Actor: "an", Input: erasure})
 	act.check(err)
@@ -154,8 +154,8 @@ func TestDownloadOmitsConfidentialCasesEvenForTheirReaders(t *testing.T) {
 func TestDownloadHasOneColumnForEachFieldAcrossVersions(t *testing.T) {
 	act := newFixture(t)
 	older := act.fileCase("Trần Thị Nở")
-	act.move(older, "an", "submit")
-	act.move(older, "chi", "sign")
+	act.transition(older, "an", "submit")
+	act.transition(older, "chi", "sign")
 	act.adoptPermit("floors: {type: integer, title: Số tầng | Floors}", "area: {type: integer, title: Diện tích}", "[floors]", "[area]")
 	act.fileCase("Lê Văn Tám")
 

@@ -44,27 +44,27 @@ func TestTheParametersOfTheListAreItsFilters(t *testing.T) {
 	p, _ := newBusyWard(t)
 	const tam, no, nam = "Lê Văn Tám", "Trần Thị Nở", "Vũ Nam"
 	for query, want := range map[string][]string{
-		"":                                 {tam, tam, tam, tam, no, nam},
-		"procedure=&state=&unit=&officer=": {tam, tam, tam, tam, no, nam},
-		"pending":                          {no, nam},
-		"pending=true&unit=mot-cua":        {nam},
-		"pending=false&q=tam":              {tam, tam, tam, tam},
-		"result_overdue=true":              {no},
-		"circulating":                      {nam},
-		"missed_in=2026-W48":               {tam, no},
-		"missed_in=2026-W47":               nil,
-		"on_time_in=2026-W47..2026-W48":    {tam},
-		"on_time_in=2026-12&promise=kept":  {tam, tam},
-		"excess_in=2026-W48&charged=chi":   {tam, no},
-		"opened_from=2026-12-01&pending":   {nam},
-		"pending&at=2026-11-17":            {tam, no},
+		"":                                     {tam, tam, tam, tam, no, nam},
+		"procedure=&state=&unit=&officer=":     {tam, tam, tam, tam, no, nam},
+		"pending":                              {no, nam},
+		"pending=true&unit=mot-cua":            {nam},
+		"pending=false&q=tam":                  {tam, tam, tam, tam},
+		"result_overdue=true":                  {no},
+		"looping":                              {nam},
+		"missed_in=2026-W48":                   {tam, no},
+		"missed_in=2026-W47":                   nil,
+		"on_time_in=2026-W47..2026-W48":        {tam},
+		"on_time_in=2026-12&original_due=kept": {tam, tam},
+		"overrun_in=2026-W48&charged=chi":      {tam, no},
+		"opened_from=2026-12-01&pending":       {nam},
+		"pending&at=2026-11-17":                {tam, no},
 	} {
 		got := p.listed("chi", "/cases?"+query)
 		if slices.Sort(got); !slices.Equal(got, want) {
 			t.Errorf("%s lists %q, want %q", query, got, want)
 		}
 	}
-	p.expect(p.get("binh", "/cases?excess_in=2026-W48&charged=chi"), http.StatusForbidden)
+	p.expect(p.get("binh", "/cases?overrun_in=2026-W48&charged=chi"), http.StatusForbidden)
 }
 
 func TestAListWithABadParameterMarksIt(t *testing.T) {
@@ -82,15 +82,15 @@ func TestAListWithABadParameterMarksIt(t *testing.T) {
 		"on_time_in=2026-W50..2026-W49":      label(".*2026-W50..2026-W49"),
 		"moved_to=sign":                      label(".*sign"),
 		"found_in=2026&family=none":          label(".*none"),
-		"promise=none":                       label(".*none"),
-		"excess_in=2026&charged=nobody":      label(".*nobody"),
+		"original_due=none":                  label(".*none"),
+		"overrun_in=2026&charged=nobody":     label(".*nobody"),
 		"due_from=2026-11-01&due_to=never":   label(".*never"),
 		"at=never":                           label(".*never"),
 		"order=size":                         label(".*size"),
 		"limit=-1":                           label("-1"),
 		"after=start":                        label("after"),
 		"q=tam&mine":                         label("Việc của tôi"),
-		"unit=%zz":                           "notice fault",
+		"unit=%zz":                           "notice is-error",
 	} {
 		page := p.get("an", "/cases?"+query)
 		body := page.Body.String()
@@ -156,7 +156,7 @@ func TestALabelKeepsTheFiltersThatNarrowAnotherPeriodToo(t *testing.T) {
 	p, _ := newBusyWard(t)
 	for query, want := range map[string]string{
 		"worked_in=2026-11&step=sign&sent_back=true":                  "/cases",
-		"worked_in=2026-11&step=sign&sent_back=true&excess_in=2026":   "/cases?excess_in=2026&step=sign",
+		"worked_in=2026-11&step=sign&sent_back=true&overrun_in=2026":  "/cases?overrun_in=2026&step=sign",
 		"worked_in=2026-11&step=sign&sent_back=true&measured_in=2026": "/cases?measured_in=2026&sent_back=true",
 	} {
 		if got := p.linkTo("chi", "/cases?"+query, "tháng 11/2026"); got != want {
@@ -188,7 +188,7 @@ func TestTheListInABrowser(t *testing.T) {
 
 	b := browsertest.Start(t)
 	b.Scripts(false)
-	b.Open(server.URL + "/cases?procedure=permit&excess_in=2026-W48&charged=chi&lang=vi")
+	b.Open(server.URL + "/cases?procedure=permit&overrun_in=2026-W48&charged=chi&lang=vi")
 	b.Inspect("list-filtered-vi")
 	b.Open(server.URL + "/cases?unit=nowhere&missed_in=2026-W48&lang=en")
 	b.Inspect("list-refused-en")

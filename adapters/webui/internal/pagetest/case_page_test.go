@@ -28,7 +28,7 @@ func TestTheCasePageTellsALateStepFromAnOverdueCase(t *testing.T) {
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
 	p.expect(p.get("an", address).section("do"), http.StatusOK, `class="danger">Quá hạn `, "17:00 thứ hai 23/11")
-	p.expect(p.get("an", address+"?journal"), http.StatusOK, `23/11</b>, <b class="danger">quá hạn `, `18/11</b>, <b class="warning">chậm bước`)
+	p.expect(p.get("an", address+"?history"), http.StatusOK, `23/11</b>, <b class="danger">quá hạn `, `18/11</b>, <b class="warning">chậm bước`)
 	p.expectNone(p.get("an", address).section("latest"), "tự động")
 }
 
@@ -39,7 +39,7 @@ func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
 		"      ask: {", "      sorry: {title: Xin lỗi | Apologise, needs: [reason, promised], issues: apology}\n      ask: {",
 	).Replace(permit))
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "binh", "claim")
+	p.transition(number, "binh", "claim")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 16)))
 	address := "/cases/" + number
 	const ask = "?do=" + engine.AskExplanation + "&officer=binh"
@@ -104,7 +104,7 @@ func TestTheClerkIsAskedForTheNameAndShownTheFee(t *testing.T) {
     waits_for: applicant
     task: payment
     within: 10 days
-    moves: {paid: {title: Đã thu | Paid, by: [program, desk], needs: [fee_paid], to: sign}}
+    transitions: {paid: {title: Đã thu | Paid, by: [program, desk], needs: [fee_paid], to: sign}}
 `,
 	).Replace(permit))
 	opening := p.get("an", "/reception?procedure=permit")
@@ -121,7 +121,7 @@ func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	p.move(number, "an", "submit")
+	p.transition(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 28)))
 	lines := p.get("binh", "/cases/"+number).section("findings") // neither finding names her
 	p.expect(lines, http.StatusOK, "Căn cứ và 1 dấu hiệu khác", "Một cửa (người đứng đầu: Nguyễn Văn An); Phạm Chi (Lãnh đạo)")
@@ -149,9 +149,9 @@ func TestWhoeverHasToWorkOnALateCaseGetsTheApplicationFirst(t *testing.T) {
 	}
 
 	expectFirstFor("an binh") // either may claim it
-	p.move(number, "binh", engine.Claim)
+	p.transition(number, "binh", engine.Claim)
 	expectFirstFor("binh")
-	p.move(number, "binh", "submit")
+	p.transition(number, "binh", "submit")
 	expectFirstFor("chi")
 }
 
@@ -159,9 +159,9 @@ func TestTheCasePageInABrowser(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	for round := range 3 {
-		p.move(number, "an", "submit")
+		p.transition(number, "an", "submit")
 		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3*round+4)))
-		p.move(number, "chi", "send_back")
+		p.transition(number, "chi", "send_back")
 	}
 	user := "an"
 	b, site := p.browse(&user)
@@ -184,7 +184,7 @@ func TestTheCasePageInABrowser(t *testing.T) {
 		}
 		b.Eval(`document.querySelector("#findings details").open = true`)
 		b.Inspect("case-" + lang)
-		b.Open(address + "?journal")
+		b.Open(address + "?history")
 		b.Inspect("journal-" + lang)
 		b.Open(address + "?entry=2")
 		b.Inspect("replay-" + lang)

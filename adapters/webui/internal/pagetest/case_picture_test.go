@@ -20,7 +20,7 @@ func hoursOn(n int) time.Time { return monday.Add(time.Duration(n) * time.Hour) 
 func (act *fixture) moveAt(hours int, number, officer, event string) {
 	act.t.Helper()
 	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
-	act.move(number, officer, event)
+	act.transition(number, officer, event)
 }
 
 // expectPath checks the segments of a case, with times in hours after Monday at 09:00, and returns its timeline.
@@ -65,7 +65,7 @@ func TestPictureFollowsTheHolder(t *testing.T) {
 	act.moveAt(7, number, "an", "suspend")
 	got := act.expectPath(240, number,
 		"Một cửa 0-2", "Lãnh đạo 2-4", "Một cửa 4-5 returned", "Một cửa 5-6 Chờ người nộp", "Một cửa 6-7", "Một cửa 7-240 Tạm đình chỉ")
-	if got.Lanes[0].Used.Round(time.Second) != 4*time.Hour || got.Lanes[0].Excess > 0 || len(got.Loops) > 0 {
+	if got.Lanes[0].Used.Round(time.Second) != 4*time.Hour || got.Lanes[0].Overrun > 0 || len(got.Loops) > 0 {
 		t.Errorf("want 4 hours at the desk, and neither an excess nor a loop: %+v", got)
 	}
 }
@@ -102,9 +102,9 @@ func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
 	act.check(act.Advance(t.Context(), hoursOn(26)))
 	_, err := act.in("xa-a").Do(t.Context(), number, engine.Command{Actor: "binh", Event: engine.Reopen, Input: map[string]any{"reason": "Rút nhầm"}})
 	act.check(err)
-	act.move(number, "chi", engine.Confirm)
+	act.transition(number, "chi", engine.Confirm)
 	got := act.expectPath(27, number, "Một cửa 0-1", "Lãnh đạo 1-2", "Một cửa 2-26 over at 2", "Lãnh đạo 26-27")
-	if desk := got.Lanes[0]; desk.Used != 9*time.Hour || desk.Excess != 8*time.Hour {
+	if desk := got.Lanes[0]; desk.Used != 9*time.Hour || desk.Overrun != 8*time.Hour {
 		t.Errorf("want 9 hours at the desk, of which the 8 of the false ending are excess: %+v", got)
 	}
 	// The leaders use up their own 14 hours on Wednesday at 17:00.
@@ -126,9 +126,9 @@ func TestPictureShowsBothOfficersOfALoopInsideOneUnit(t *testing.T) {
 
 	number := act.fileCase("Trần Thị Nở")
 	for _, hours := range []int{1, 5, 24} {
-		act.move(number, "an", engine.Claim)
+		act.transition(number, "an", engine.Claim)
 		act.moveAt(hours, number, "an", "submit")
-		act.move(number, "binh", engine.Claim)
+		act.transition(number, "binh", engine.Claim)
 		act.moveAt(hours+1, number, "binh", "send_back")
 	}
 

@@ -19,7 +19,7 @@ func TestAnOfficerAsksExtendsAndRecallsOnTheCasePage(t *testing.T) {
     within: 5 working days
     opens:
       height: {at: signer, within: 3 working days, when: "has(data.floors) && data.floors > 7"}
-    moves:
+    transitions:
       heard: {title: Có ý kiến | Heard, after: all children, to: sign}
   supplement:
 `

@@ -18,7 +18,7 @@ func TestAHeadRulesFromARowOfTheAccount(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
 	number := act.fileCase("Trần Thị Nở")
-	act.move(number, "binh", engine.Claim)
+	act.transition(number, "binh", engine.Claim)
 	act.check(act.Advance(t.Context(), hoursOn(96)))
 	address := "/cases/" + number
 
@@ -49,7 +49,7 @@ func TestAHeadRulesFromARowOfTheAccount(t *testing.T) {
 	act.press("chi", form, number, engine.Rule, given)
 	page := act.get("binh", address)
 	act.expect(page, http.StatusOK, "Các kết luận đang có hiệu lực", "do Lê Thị Bình giữ hồ sơ được miễn trừ", "<q>Giấy ra viện số 7</q>")
-	act.expect(page, http.StatusOK, `id="account" open`)
+	act.expect(page, http.StatusOK, `id="breakdown" open`)
 	act.expectNone(page, "Lê Thị Bình (Một cửa): <b>9 giờ</b>", "Thu hồi kết luận này")
 
 	user := "chi"
@@ -76,13 +76,13 @@ func TestTheRulingOfARowCoversNoStepBetweenItsVisits(t *testing.T) {
 	number := act.fileCase("Trần Thị Nở")
 	act.moveAt(1, number, "an", "submit")
 	act.moveAt(2, number, "chi", "send_back")
-	act.move(number, "an", engine.Release)
+	act.transition(number, "an", engine.Release)
 	act.check(act.Advance(t.Context(), hoursOn(96)))
 
 	c, err := act.As(view.Identity{District: "xa-a", Officer: "chi"}).Case(t.Context(), number)
 	act.check(err)
 	want := map[string]string{"from": "2026-11-16T11:00", "to": "2026-11-20T09:00", "held_by": ""}
-	if got := c.Account.Steps[0].Ruling; !maps.Equal(got, want) {
+	if got := c.Breakdown.Steps[0].Ruling; !maps.Equal(got, want) {
 		t.Errorf("the form begins with %v, want %v", got, want)
 	}
 }

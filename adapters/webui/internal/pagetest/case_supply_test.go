@@ -25,5 +25,5 @@ func TestTheDeskStatesWhenTheApplicantCame(t *testing.T) {
 	page := act.get("an", "/cases/"+opened.Number+"?do=supplied")
 	act.expect(page, http.StatusOK, "Người nộp đã đến lúc", `min="`+day(0), `max="`+day(3))
 	act.press("an", page, opened.Number, "supplied", url.Values{"value.stated": {day(1) + "10:00"}, "paper.application": {"on"}})
-	act.expect(act.get("an", "/cases/"+opened.Number+"?journal"), http.StatusOK, "Thời hạn đã dừng, nay tính lại từ đầu", "lúc người nộp đến bổ sung")
+	act.expect(act.get("an", "/cases/"+opened.Number+"?history"), http.StatusOK, "Thời hạn đã dừng, nay tính lại từ đầu", "lúc người nộp đến bổ sung")
 }

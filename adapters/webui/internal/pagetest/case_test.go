@@ -95,9 +95,9 @@ func newFixtureWithCity(t *testing.T) *fixture {
 func TestCasePageReadsItsCaseOnce(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "submit")
-	p.move(number, "chi", "send_back")
-	p.move(number, "an", "claim")
+	p.transition(number, "an", "submit")
+	p.transition(number, "chi", "send_back")
+	p.transition(number, "an", "claim")
 	p.check(p.RunOnce(t.Context()))
 	for address, words := range map[string]string{
 		"/cases/" + number:                                "<h1>Trần Thị Nở ",
@@ -133,7 +133,7 @@ func TestCasePageShowsItsValues(t *testing.T) {
 func TestCasePageRanksItsMoves(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "binh", "claim")
+	p.transition(number, "binh", "claim")
 	page := p.get("binh", "/cases/"+number).text
 	row, menu, _ := strings.Cut(page[strings.Index(page, `id="do"`):], `<details class="menu">`)
 	menu, _, _ = strings.Cut(menu, "</details>")
@@ -152,7 +152,7 @@ func TestCasePageRanksItsMoves(t *testing.T) {
 func TestErasedValueLeavesThePage(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "base": {p.base(number)}, "value.field": {"owner"}, "value.reason": {"Theo yêu cầu"}})
+	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "etag": {p.etag(number)}, "value.field": {"owner"}, "value.reason": {"Theo yêu cầu"}})
 	if p.expect(page, http.StatusOK, "<small>Chủ hộ</small>"); strings.Contains(page.text, "Trần Thị Nở") {
 		t.Error("the erased value is still shown")
 	}
@@ -163,7 +163,7 @@ func TestErasedValueLeavesThePage(t *testing.T) {
 func TestCityAuditorReadsAWardsCases(t *testing.T) {
 	p := newFixtureWithCity(t)
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "ask")
+	p.transition(number, "an", "ask")
 	for _, ref := range []string{number, p.id(number)} {
 		page := p.get(cityAuditor, "/cases/"+ref)
 		p.expect(page, http.StatusOK, "<q>Thiếu bản vẽ</q>", "<h1>Trần Thị Nở ")
@@ -172,7 +172,7 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 		}
 	}
 	p.expect(p.audit(cityAuditor, "/audit"), http.StatusOK, "<b>2 mục</b>")
-	for _, form := range []url.Values{{"do": {"claim"}, "base": {p.base(number)}}, {"do": {"note"}, "draft": {"1"}}} {
+	for _, form := range []url.Values{{"do": {"claim"}, "etag": {p.etag(number)}}, {"do": {"note"}, "draft": {"1"}}} {
 		p.expect(p.post(cityAuditor, "/cases/"+number, form), http.StatusForbidden)
 	}
 	p.expect(p.get(cityAdministrator, "/cases/"+number), http.StatusNotFound)
@@ -181,9 +181,9 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 func TestAFormWithoutABaseIsShownAgain(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
-	base := p.base(number)
+	etag := p.etag(number)
 	got := p.post("an", "/cases/"+number, url.Values{"do": {"note"}, "value.reason": {"Đã gọi điện"}})
-	p.expect(got, http.StatusConflict, "Trang đã cũ", "Đã gọi điện", `name="base" value="`+base+`"`)
+	p.expect(got, http.StatusConflict, "Trang đã cũ", "Đã gọi điện", `name="etag" value="`+etag+`"`)
 	p.expect(p.post("an", "/many", url.Values{"do": {"claim"}, "case": {number + " 1"}}), http.StatusConflict, "trang đã cũ")
 }
 
@@ -192,8 +192,8 @@ func TestImpossibleCommandsAreRefused(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	for _, event := range []string{"fly", ""} {
-		got := p.post("an", "/cases/"+number, url.Values{"do": {event}, "base": {p.base(number)}})
-		if p.expect(got, http.StatusConflict, `class="notice fault"`, "<b>Một cửa</b>"); strings.Contains(got.text, "Xác nhận") {
+		got := p.post("an", "/cases/"+number, url.Values{"do": {event}, "etag": {p.etag(number)}})
+		if p.expect(got, http.StatusConflict, `class="notice is-error"`, "<b>Một cửa</b>"); strings.Contains(got.text, "Xác nhận") {
 			t.Errorf("the move %q has a form", event)
 		}
 	}
@@ -213,12 +213,12 @@ func TestEverybodyHasAFirstPage(t *testing.T) {
 func TestDeskOffersOnlyPossibleMoves(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "      ask: {", "      hurry: {title: Trình gấp | Hurry, at_most: 1, to: sign}\n      ask: {", 1))
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "claim")
+	p.transition(number, "an", "claim")
 	const button = ">Trình gấp</button>"
 	p.expect(p.get("an", "/"), http.StatusOK, button)
-	p.move(number, "an", "hurry")
-	p.move(number, "chi", "send_back")
-	p.move(number, "an", "claim")
+	p.transition(number, "an", "hurry")
+	p.transition(number, "chi", "send_back")
+	p.transition(number, "an", "claim")
 	desk := p.get("an", "/")
 	if p.expect(desk, http.StatusOK, ">Trình ký</button>"); strings.Contains(desk.text, button) {
 		t.Error("the desk offers a move that is used up")
@@ -232,7 +232,7 @@ func TestDeskCountsUnclaimedWork(t *testing.T) {
 	desk := p.get("chi", "/")
 	p.expect(desk, http.StatusOK, "Không có hồ sơ nào phải xử lý")
 	p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
-	p.move(number, "an", "submit")
+	p.transition(number, "an", "submit")
 	for _, isNew := range []bool{true, false} {
 		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), userKey{}, "chi"), http.MethodGet, "/", nil)
 		for _, c := range desk.Result().Cookies() {
@@ -260,17 +260,17 @@ func TestCounterListsWhomToCall(t *testing.T) {
     waits_for: applicant
     duty: Trả kết quả | Hand over the result
     within: 30 days
-    moves:
+    transitions:
       hand_over: {title: Trả kết quả | Hand over, issues: result, to: done}
   done: {`).Replace(permit))
 	lacking, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{
 		Actor: "an", Input: map[string]any{"owner": "Hoàng Văn Tú", "phone": "0900 000 417"},
 	}})
 	p.check(err)
-	p.move(lacking.Number, "an", "ask")
+	p.transition(lacking.Number, "an", "ask")
 	ready := p.fileCase("Bùi Thị Nga")
-	p.move(ready, "an", "submit")
-	p.move(ready, "chi", "sign")
+	p.transition(ready, "an", "submit")
+	p.transition(ready, "chi", "sign")
 	p.expect(p.get("an", "/reception"), http.StatusOK, "Kết quả có từ 16/11, chưa đến nhận")
 	desk := p.get("an", "/reception?tab=supplements")
 	p.expect(desk, http.StatusOK, `<a href="tel:0900000417">0900 000 417`, "Còn thiếu: Bản vẽ",
@@ -283,7 +283,7 @@ func TestCounterListsWhomToCall(t *testing.T) {
 func TestCasePageCountsHoursPlainly(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "within: 2 working days", "within: 2 working hours", 1))
 	p.check(p.Advance(t.Context(), monday.Add(1234567*time.Microsecond)))
-	page := p.get("an", "/cases/"+p.fileCase("Trần Thị Nở")+"?journal")
+	page := p.get("an", "/cases/"+p.fileCase("Trần Thị Nở")+"?history")
 	p.expect(page, http.StatusOK, `class="proof">Thời hạn: 2 giờ làm việc`)
 	if found := regexp.MustCompile(`\d:\d\d:\d\d|Lịch: `).FindString(page.text); found != "" {
 		t.Errorf("the page says %q", found)
@@ -311,10 +311,10 @@ func BenchmarkCase(b *testing.B) {
 	p := newFixture(b)
 	number := p.fileCase("Trần Thị Nở")
 	for range 4 {
-		p.move(number, "an", "submit")
-		p.move(number, "chi", "send_back")
+		p.transition(number, "an", "submit")
+		p.transition(number, "chi", "send_back")
 	}
-	p.move(number, "an", "claim")
+	p.transition(number, "an", "claim")
 	p.check(p.RunOnce(b.Context()))
 	p.benchmark(b, "an", "/cases/"+number)
 }

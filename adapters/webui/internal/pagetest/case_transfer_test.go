@@ -26,7 +26,7 @@ func (act *fixture) sendToWard(hours int, number, officer, ward string) engine.R
 func TestTheSenderOfATransferKnowsWhereTheCaseWent(t *testing.T) {
 	act := newReceivingWards(t)
 	number := act.fileCase("Vũ Văn Ba")
-	act.move(number, "an", "submit")
+	act.transition(number, "an", "submit")
 	address := "/cases/" + number
 	code, err := act.Operator().ReceiptCode(t.Context(), number)
 	act.check(err)
@@ -54,7 +54,7 @@ func TestTheSenderOfATransferKnowsWhereTheCaseWent(t *testing.T) {
 func TestTheReceiverOfATransferBeginsWithReasonAndFirstPromise(t *testing.T) {
 	act := newReceivingWards(t)
 	number := act.fileCase("Vũ Văn Ba")
-	act.move(number, "an", "submit") // five working days from Monday 16 November
+	act.transition(number, "an", "submit") // five working days from Monday 16 November
 	act.sendToWard(1, number, "chi", "near")
 
 	const arrived = "near-261116-0001"
@@ -77,7 +77,7 @@ func TestTheReceiverOfATransferBeginsWithReasonAndFirstPromise(t *testing.T) {
 func TestCasePageListsEachPostponementWithItsOwnDate(t *testing.T) {
 	act := newReceivingWards(t)
 	number := act.fileCase("Vũ Văn Ba")
-	act.move(number, "an", "submit") // on Monday 16 November
+	act.transition(number, "an", "submit") // on Monday 16 November
 	act.sendToWard(24, number, "chi", "near")
 	act.sendToWard(49, "near-261117-0001", "an", "third")
 

@@ -17,19 +17,19 @@ version: 1
 title: Cấp phép nuôi ong | Beekeeping licence
 legal: {basis: [15/QĐ-UBND]}
 roles: {one_stop: Một cửa, officer@kinh_te: Chuyên viên Phòng Kinh tế, signer: Lãnh đạo, clerk: Văn thư}
-clocks:
+timers:
   legal: {title: Thời hạn, basis: [15/QĐ-UBND], within: 10 working days, paused_in: [post]}
 open: {title: Tiếp nhận, by: one_stop, to: examine}
 states:
-  examine: {owner: officer@kinh_te, within: 5 working days, duty: Thẩm định, moves: {examine: {title: Xong, to: post}}}
+  examine: {owner: officer@kinh_te, within: 5 working days, duty: Thẩm định, transitions: {examine: {title: Xong, to: post}}}
   post:
     owner: officer@kinh_te
     duty: Niêm yết
     waits_for: date
     within: 15 days
-    moves: {posted: {title: Kết thúc niêm yết, to: sign}}
-  sign: {owner: signer, within: 1 working day, duty: Ký, moves: {sign: {title: Ký, to: seal}}}
-  seal: {owner: clerk, within: 1 working day, duty: Đóng dấu, moves: {seal: {title: Xong, issues: result, to: done}}}
+    transitions: {posted: {title: Kết thúc niêm yết, to: sign}}
+  sign: {owner: signer, within: 1 working day, duty: Ký, transitions: {sign: {title: Ký, to: seal}}}
+  seal: {owner: clerk, within: 1 working day, duty: Đóng dấu, transitions: {seal: {title: Xong, issues: result, to: done}}}
   done: {title: Xong, outcome: done}
 `
 
@@ -41,7 +41,7 @@ func newPosting(t *testing.T, text string) (act *fixture, number string) {
 	opening := engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}}
 	opened, err := act.in("xa-a").OpenCase(t.Context(), opening)
 	act.check(err)
-	act.move(opened.Number, "binh", "examine")
+	act.transition(opened.Number, "binh", "examine")
 	return act, opened.Number
 }
 
@@ -99,32 +99,32 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
     waits_for: applicant
     duty: Nộp lệ phí | Pay the fee
     within: 30 days
-    moves:
+    transitions:
       paid: {title: Đã nộp | Paid, to: stamp}
   stamp:
     owner: desk
     duty: Đóng dấu | Stamp it
     within: 1 working day
-    moves:
+    transitions:
       stamp: {title: Đóng dấu | Stamp, to: collect}
   collect:
     owner: desk
     waits_for: applicant
     duty: Trả giấy phép | Hand the permit over
     within: Đến nhận lúc nào cũng được | It may be collected at any time
-    moves:
+    transitions:
       give: {title: Trả kết quả | Hand over, to: done}
   done: {`).Replace(permitWithReceipt)
 	p := newFixtureWith(t, text)
 	number := p.fileCase("Đỗ Minh")
-	p.move(number, "an", "submit")
-	p.move(number, "chi", "sign")
-	p.move(number, "an", "paid")
-	p.move(number, "an", "stamp")
+	p.transition(number, "an", "submit")
+	p.transition(number, "chi", "sign")
+	p.transition(number, "an", "paid")
+	p.transition(number, "an", "stamp")
 	p.check(p.Advance(t.Context(), monday.Add(50*time.Hour)))
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
 		"Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 47 giờ</b>", "<b>Một cửa</b>", "Đang chờ người nộp", "<b>Trả giấy phép</b>", "Đến nhận lúc nào cũng được")
-	p.move(number, "an", "give")
+	p.transition(number, "an", "give")
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
 		"<b>Đã cấp</b>", "Có kết quả lúc 09:00 thứ hai 16/11", "<b>Sớm 47 giờ</b>", "Đã trả lúc 11:00 thứ tư 18/11")
 }

@@ -142,13 +142,13 @@ func (w *applicantsWard) fileOnline(login *applicant.Client, cases, firstDay int
 	}
 
 	var last applicant.Case
-	for day, moves := range kinds {
+	for day, transitions := range kinds {
 		w.setClock(december(firstDay + day))
 		for i := range cases / len(kinds) {
 			input := map[string]any{"owner": fmt.Sprint("Relative ", firstDay+day, i)}
 			filed, err := login.Apply(w.t.Context(), applicant.Application{District: "xa-a", Procedure: "permit", Input: input})
 			w.check(err)
-			w.moveAll(filed.Number, moves...)
+			w.moveAll(filed.Number, transitions...)
 			last = filed
 		}
 	}

@@ -35,7 +35,7 @@ import (
 
 // unmeteredRoutes are exempt. The exports and the feed stream the history. A seal reads the last block of up to 4,096
 // entries, which is longer than either history here.
-var unmeteredRoutes = []string{"/audit/export/{as}", "/api/v1/feed", "/api/v1/districts/{district}/seal"}
+var unmeteredRoutes = []string{"/audit/export/{as}", "/api/v1/feed", "/api/v1/districts/{district}/checkpoint"}
 
 // costQueries are the queries that routes need, or that make them do other work.
 var costQueries = map[string][]string{
@@ -50,7 +50,7 @@ var costQueries = map[string][]string{
 	"/audit/sample":    {"sample=2&seed=a"},
 	"/cases": {
 		"limit=20", "q=Newcomer", "pending", "result_overdue", "suspended", "missed_in=2026-W45..2026-W50",
-		"on_time_in=2026-11", "excess_in=2026-11&charged=an", "step_late", "received_in=2026-11",
+		"on_time_in=2026-11", "overrun_in=2026-11&charged=an", "step_late", "received_in=2026-11",
 		"pending_after=2026-11", "passed_in=2026-11", "measured_in=2026-11", "worked_in=2026-11", "found_in=2026-11",
 	},
 	"/cases.xlsx":                {"procedure=permit&received_in=2026-11"},
@@ -116,8 +116,8 @@ var pageQueries = map[string][]string{
 		"", "limit=20", "open=true", "overdue=true", "sample=50&seed=a&opened_from=2026-12-01", "at=2026-12-16T02:00:00Z",
 	},
 	"/cases": {
-		"", "q=Newcomer", "pending&procedure=permit", "result_overdue", "circulating", "missed_in=2026-W45..2026-W53",
-		"on_time_in=2026-12", "excess_in=2026-12&charged=an", "received_in=2026-12", "passed_in=2026-12",
+		"", "q=Newcomer", "pending&procedure=permit", "result_overdue", "looping", "missed_in=2026-W45..2026-W53",
+		"on_time_in=2026-12", "overrun_in=2026-12&charged=an", "received_in=2026-12", "passed_in=2026-12",
 		"measured_in=2026-12", "worked_in=2026-12", "found_in=2026-12",
 	},
 	"/cases.xlsx":      {"procedure=permit"},
@@ -334,7 +334,7 @@ var consultingPermit = strings.NewReplacer(
     opens:
       leaders: {at: signer, within: 3 working days}
       police: {at: police, within: 3 working days}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
   supplement:
 `).Replace(permit)
@@ -365,11 +365,11 @@ func newWardWithCases(t *testing.T, cases int) *costWard {
 	// file opens one share of the cases, and makes the same moves in each. The applicants differ, because an opening
 	// reads the journals of its similar cases.
 	filed := 0
-	file := func(moves ...string) (numbers []string) {
+	file := func(transitions ...string) (numbers []string) {
 		for range cases / 5 {
 			filed++
 			number := w.fileCase(fmt.Sprint("Newcomer ", filed))
-			w.moveAll(number, moves...)
+			w.moveAll(number, transitions...)
 			numbers = append(numbers, number)
 		}
 		return numbers
@@ -403,7 +403,7 @@ func newWardWithCases(t *testing.T, cases int) *costWard {
 // answerRequests has the leader agree to each request for an opinion in the ward.
 func (w *costWard) answerRequests() {
 	for _, parent := range w.consulting {
-		w.move(parent+".1", "chi", "agree")
+		w.transition(parent+".1", "chi", "agree")
 	}
 }
 
@@ -417,7 +417,7 @@ func (w *costWard) moveAll(number string, events ...string) {
 		if event == "sign" || event == "send_back" {
 			officer = "chi"
 		}
-		w.move(number, officer, event)
+		w.transition(number, officer, event)
 	}
 }
 
@@ -429,22 +429,22 @@ func (w *costWard) work(month time.Month) {
 	for i := range 40 {
 		w.check(w.Advance(ctx, day.Add(time.Duration(i)*time.Minute)))
 		number := w.fileCase(fmt.Sprint("Resident ", month, i))
-		w.move(number, "an", "submit")
+		w.transition(number, "an", "submit")
 		if i%10 == 0 {
 			late = append(late, number)
 			continue
 		}
-		w.move(number, "chi", "sign")
+		w.transition(number, "chi", "sign")
 	}
 	if month >= time.October {
 		w.lastCase = w.fileCase(fmt.Sprint("Newcomer ", month))
-		w.move(w.lastCase, "an", "ask")
-		w.move(w.lastCase, "an", "bring")
-		w.move(w.lastCase, "an", "submit")
+		w.transition(w.lastCase, "an", "ask")
+		w.transition(w.lastCase, "an", "bring")
+		w.transition(w.lastCase, "an", "submit")
 	}
 	w.check(w.Advance(ctx, day.AddDate(0, 0, 18)))
 	for _, number := range late {
-		w.move(number, "chi", "sign")
+		w.transition(number, "chi", "sign")
 	}
 	w.check(w.RunOnce(ctx))
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // fileMaritalStatus opens an application in the sample ward, and makes moves on it that are given as "officer event".
-func (act *fixture) fileMaritalStatus(actor, applicant string, moves ...string) string {
+func (act *fixture) fileMaritalStatus(actor, applicant string, transitions ...string) string {
 	act.t.Helper()
 	ctx, ward := act.t.Context(), act.in("phuong-hoan-kiem")
 	declaration, err := ward.Upload(ctx, strings.NewReader("%PDF-1.7 "+applicant))
@@ -33,9 +33,9 @@ func (act *fixture) fileMaritalStatus(actor, applicant string, moves ...string) 
 		},
 	}})
 	act.check(err)
-	for _, move := range moves {
+	for _, transition := range transitions {
 		var cmd engine.Command
-		cmd.Actor, cmd.Event, _ = strings.Cut(move, " ")
+		cmd.Actor, cmd.Event, _ = strings.Cut(transition, " ")
 		if cmd.Event == "request_supplement" {
 			cmd.Input = map[string]any{engine.KeyReason: "Thiếu giấy"}
 			cmd.Input[engine.KeyLacks] = []string{"old_certificate"}

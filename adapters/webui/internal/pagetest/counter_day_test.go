@@ -57,7 +57,7 @@ func TestInboxDiscardsNoTyping(t *testing.T) {
 	b.Eval(`document.querySelector(".fee").focus()`)
 	b.Press("8000")
 	b.Click("Submit for signature")
-	await(".notice:not(.fault)")
+	await(".notice:not(.is-error)")
 	expect(`document.querySelectorAll(".queue li").length`, "1")
 	expect(`document.querySelector("[name='value.phone']").value`, "0900 000 713")
 	expect(`document.querySelector("[type=file]").files[0].name`, "scan.pdf")

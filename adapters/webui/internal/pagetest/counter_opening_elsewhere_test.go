@@ -94,7 +94,7 @@ func (act *fixture) takeIn(actor, owner string) string {
 		Procedure: "permit", Command: engine.Command{Actor: actor, Input: map[string]any{"owner": owner}},
 	})
 	act.check(err)
-	act.move(opened.Number, "an", "ask")
+	act.transition(opened.Number, "an", "ask")
 	return opened.Number
 }
 
@@ -115,13 +115,13 @@ func (act *fixture) visit(user, pattern, district, ref string) string {
 		"{$}", "", "{case}", ref, "{slip}", "control_sheet", "{officer}", "an", "{name}", "permit", "{name...}", "cases.md", "{as}", "xes", "{change}", "ward",
 		"{token}", "1", "{story}", "1", "{step}", "1",
 	).Replace(path)
-	const base = "2-0123456789abcdef"
+	const etag = "2-0123456789abcdef"
 	params := url.Values{
 		"district": {district}, "case": {ref}, "q": {ref}, "done": {ref}, "seq": {"1"}, "number": {ref}, "do": {"assign"},
-		"from": {"binh"}, "procedure": {"permit"}, "value.owner": {"Owner Twice"}, "reload": {"1"}, "base": {base},
+		"from": {"binh"}, "procedure": {"permit"}, "value.owner": {"Owner Twice"}, "reload": {"1"}, "etag": {etag},
 	}
 	if pattern == "POST /many" {
-		params.Set("case", ref+" "+base)
+		params.Set("case", ref+" "+etag)
 	}
 	var got response
 	if method == http.MethodPost {
@@ -144,7 +144,7 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 	takenIn := act.takeIn("near:an", "Owner Served")
 	own := act.takeIn("an", "Owner Zhidden")
 	thirds := act.takeIn("third:an", "Owner Zhidden Third")
-	walk := func(user string, isDesk bool, allowed []string) (faults []string) {
+	walk := func(user string, isDesk bool, allowed []string) (diags []string) {
 		hidden := []string{own, thirds}
 		if !isDesk {
 			hidden = append(hidden, takenIn)
@@ -159,7 +159,7 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 					answer := act.visit(user, pattern, district, ref)
 					for _, secret := range secrets {
 						if strings.Contains(answer, secret) {
-							faults = append(faults, fmt.Sprintf("%s in %q with %s shows %s", pattern, district, ref, secret))
+							diags = append(diags, fmt.Sprintf("%s in %q with %s shows %s", pattern, district, ref, secret))
 						}
 					}
 					return answer
@@ -171,27 +171,27 @@ func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 				absent := visit("xa-a-261116-0099")
 				for _, number := range hidden {
 					if visit(number) != absent {
-						faults = append(faults, fmt.Sprintf("%s in %q tells %s from a missing case", pattern, district, number))
+						diags = append(diags, fmt.Sprintf("%s in %q tells %s from a missing case", pattern, district, number))
 					}
 				}
 			}
 		}
-		return faults
+		return diags
 	}
 	for user, isDesk := range map[string]bool{"near:an": true, "near:chi": false, "far:an": false} {
 		if !testenv.Full && !isDesk {
 			continue
 		}
-		for _, fault := range walk(user, isDesk, routesForTakenIn) {
-			t.Errorf("signed in as %s: %s", user, fault)
+		for _, diag := range walk(user, isDesk, routesForTakenIn) {
+			t.Errorf("signed in as %s: %s", user, diag)
 		}
 	}
 
 	// The walk must notice each kind of leak, which an officer of the district itself plays here.
 	withoutLogbook := slices.DeleteFunc(slices.Clone(routesForTakenIn), func(route string) bool { return route == "GET /register" })
-	faults := strings.Join(walk("an", true, withoutLogbook), "\n")
+	diags := strings.Join(walk("an", true, withoutLogbook), "\n")
 	for _, kind := range []string{"shows Zhidden", "shows Served", "from a missing case"} {
-		if !strings.Contains(faults, kind) {
+		if !strings.Contains(diags, kind) {
 			t.Errorf("the walk does not report %q", kind)
 		}
 	}
@@ -226,7 +226,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 		t.Error("the worklist has a case that does not wait for the applicant")
 	}
 
-	act.move(number, "an", "ask")
+	act.transition(number, "an", "ask")
 	act.expect(act.get("near:an", "/reception"), http.StatusOK, number, "Đỗ Minh", "(Xã xa-a)")
 	for _, query := range []string{"q=" + number, "do=bring&case=" + number} {
 		act.expect(act.get("near:an", "/reception?"+query), http.StatusOK, `name="paper.drawing"`)
@@ -234,7 +234,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 	form := act.get("near:an", "/cases/"+number+"?do=bring")
 	act.expect(form, http.StatusOK, `name="value.`+engine.KeyStated+`"`)
 	act.expect(act.press("near:an", form, number, "bring", url.Values{"paper.drawing": {"on"}}), http.StatusOK, "Nguyễn Văn An (Xã near)", "Đã ghi")
-	act.move(number, "an", "submit")
+	act.transition(number, "an", "submit")
 	act.expect(act.get("near:an", "/cases/"+number+"/receipt"), http.StatusOK, "Đỗ Minh", "Xã xa-a")
 
 	opened = act.post("near:binh", "/reception", url.Values{"procedure": {"permit"}, "district": {"xa-a"}, "id": {"2"}, "value.owner": {"Vũ Lan"}})
@@ -247,7 +247,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 func TestCounterKeepsTheFormThatAnotherWardCannotTake(t *testing.T) {
 	act := newReceivingWards(t)
 	form := url.Values{"procedure": {"permit"}, "district": {"far"}, "id": {"1"}, "value.owner": {"Đỗ Minh"}}
-	act.expect(act.post("near:binh", "/reception", form), http.StatusForbidden, `value="Đỗ Minh"`, `class="notice fault"`)
+	act.expect(act.post("near:binh", "/reception", form), http.StatusForbidden, `value="Đỗ Minh"`, `class="notice is-error"`)
 }
 
 func TestCounterOffersOnlyDistrictsThatRunTheProcedure(t *testing.T) {

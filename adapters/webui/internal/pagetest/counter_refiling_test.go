@@ -26,7 +26,7 @@ func withdrawAndEnterAgain(t *testing.T, answer string) *fixture {
 	act.expect(act.post("an", "/reception", form), http.StatusSeeOther)
 
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 7).Add(7*time.Hour)))
-	withdraw := url.Values{"do": {"withdraw"}, "base": {act.base(withdrawnNumber)}}
+	withdraw := url.Values{"do": {"withdraw"}, "etag": {act.etag(withdrawnNumber)}}
 	act.expect(act.post("an", "/cases/"+withdrawnNumber, withdraw), http.StatusSeeOther)
 
 	choice := `type="radio" name="follows" value="` + answer + `"`

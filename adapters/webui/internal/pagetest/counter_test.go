@@ -12,13 +12,13 @@ import (
 func TestPagesShowCounterHours(t *testing.T) {
 	p := newFixtureWith(t, permitWithReceipt)
 	number := p.fileCase("Đỗ Minh")
-	p.move(number, "an", "submit")
+	p.transition(number, "an", "submit")
 	if text := p.get("an", "/cases/"+number).text; strings.Contains(text, "trực") {
 		t.Errorf("a ward without counter hours shows some:\n%s", text)
 	}
 
 	p.load(wardFile + "\nsessions: [{days: sat, hours: [\"07:30-11:30\"]}]\n")
-	p.expect(p.get("an", "/cases/"+number+"?journal"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
+	p.expect(p.get("an", "/cases/"+number+"?history"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
 }
 
 func TestTheSetUpOffersCounterHours(t *testing.T) {
@@ -57,7 +57,7 @@ func TestTheCounterShowsWhatTheClerkMustDo(t *testing.T) {
 	act.expect(submitted, http.StatusOK, "Quầy một cửa")
 	act.expectRows(submitted)
 	act.expectRows(inbox())
-	act.move(number, "chi", "send_back")
+	act.transition(number, "chi", "send_back")
 	act.expect(act.row(inbox(), "queued-"+number), http.StatusOK, "Mai Thị Hoa", "Bị trả lại 1 lần")
 }
 

@@ -52,12 +52,12 @@ func TestACatalogueSheetIsPublishedInTheBrowser(t *testing.T) {
 
 func TestAnImportListsAtMost100Faults(t *testing.T) {
 	act := newFixture(t)
-	expectListed := func(pasted, fault string, want int, texts ...string) {
+	expectListed := func(pasted, diag string, want int, texts ...string) {
 		t.Helper()
 		page := act.post("an", annexURL, url.Values{"pasted": {pasted}})
 		act.expect(page, http.StatusOK, texts...)
-		if listed := strings.Count(page.text, fault); listed != want {
-			t.Errorf("%q is listed %d times, want %d", fault, listed, want)
+		if listed := strings.Count(page.text, diag); listed != want {
+			t.Errorf("%q is listed %d times, want %d", diag, listed, want)
 		}
 	}
 
@@ -66,7 +66,7 @@ func TestAnImportListsAtMost100Faults(t *testing.T) {
 		strings.Repeat("x,Đổi thẻ\n", 129) + "1.900001,Đào giếng\n"
 	expectListed(sheet, "Đổi thẻ", 99, "Đào giếng", "và 30 mục khác")
 
-	worksheet := "line,key,kind,at,owner,decides,issues,checked,doubt\n" +
+	worksheet := "line,key,kind,at,owner,decides,issues,checked,question\n" +
 		",,heading,,,,,,,TT,Công việc,Người thực hiện,Thời gian\n" +
 		strings.Repeat(",,title,,,,,,,1. Lấp ao\n", 140)
 	expectListed(worksheet, "Lấp ao»:", 100, "và 40 mục khác")

@@ -70,7 +70,7 @@ legal: {basis: [Thử]}
 roles: {desk: Một cửa | Desk}
 data:
   deadline: {type: instant, by: office, title: Hạn quyết định đã ghi vào sổ | Deadline as registered}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Thử], within: until deadline}
 open: {title: Tiếp nhận | Receive, by: desk, needs: [deadline], issues: receipt, to: check}
 states:
@@ -78,7 +78,7 @@ states:
     owner: desk
     duty: Kiểm tra | Check
     within: 2 working days
-    moves:
+    transitions:
       grant: {title: Cấp phép | Grant, to: done}
   done: {title: Xong | Done, outcome: done}
 `
@@ -106,7 +106,7 @@ func TestProcedureIsTriedBeforeItRuns(t *testing.T) {
 	}
 	page := p.get("an", "/editor/walk?from=permit")
 	p.expect(page, 200, `name="value.owner"`, `<option value="an" selected>Nguyễn Văn An, Một cửa</option>`)
-	walk(page, url.Values{"sure": {"open"}}, `class="notice fault"`, "Cần xem lại: ")
+	walk(page, url.Values{"sure": {"open"}}, `class="notice is-error"`, "Cần xem lại: ")
 	page = walk(page, url.Values{"sure": {"open"}, "value.owner": {"Trần Thị Nở"}}, "<b>Một cửa</b>", "<b>Kiểm tra, trình ký</b>", ">Trình ký</button>")
 	walk(page, url.Values{"wait": {"1"}, "at": {"2026-11-30T09:00"}}, "Chậm bước 49 giờ", "Chậm bước", "Chưa có thao tác xử lý")
 	asked := walk(page, url.Values{"do": {"ask"}}, `name="lacks" value="drawing"`)
@@ -164,7 +164,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	}
 	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "permit · phiên bản 2", `<b>Xã A</b> <a href="?version=1">phiên bản 1</a>`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))
-	p.expect(p.post("chi", "/editor/publish", form), http.StatusUnprocessableEntity, `class="notice fault"`, "hãy ghi version: 3")
+	p.expect(p.post("chi", "/editor/publish", form), http.StatusUnprocessableEntity, `class="notice is-error"`, "hãy ghi version: 3")
 }
 
 // A form packed into a URL can have a field without values, which no browser would send.

@@ -23,7 +23,7 @@ legal: {basis: [Luật]}
 roles: {one_stop: Một cửa | Desk}
 open: {title: Nộp | File, by: one_stop, to: work}
 states:
-  work: {owner: one_stop, duty: Ký | Sign, within: 3 working days, moves: {sign: {title: Ký | Sign, to: done}}}
+  work: {owner: one_stop, duty: Ký | Sign, within: 3 working days, transitions: {sign: {title: Ký | Sign, to: done}}}
   done: {title: Xong | Done, outcome: done}
 `
 

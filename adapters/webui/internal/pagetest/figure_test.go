@@ -71,7 +71,7 @@ var withoutCounts = []string{
 	`<a [^>]*href=.*?</a>`,
 	tooltip.String() + `|<p class="hid">.*?</p>`, // these say in words what a drawing shows
 	`<summary.*?</summary>`,                      // that of an exception has its links below it
-	`<table class="moves">.*|<ul class="lines muted">.*?</ul>|<p class="eyebrow">.*?</p>`,
+	`<table class="transitions">.*|<ul class="lines muted">.*?</ul>|<p class="eyebrow">.*?</p>`,
 	`<g class="m-number".*?</g>|<p class="week-axis">.*?</p>`,
 	`<th .*?</th>`, // titles
 	markup.String(),
@@ -97,7 +97,7 @@ func (act *fixture) expectNoBareCount(officer, address string) {
 
 func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
 	p, overdue := newBusyWard(t)
-	p.move(overdue, "chi", "claim")
+	p.transition(overdue, "chi", "claim")
 	for _, period := range []string{"", "2026-W48", "2026-W47..2026-W49", "2026-11"} {
 		p.followFigures("chi", "/city?period="+period, 1)
 	}
@@ -111,10 +111,10 @@ func TestAFigureThatCountsNoCasesAlsoSaysHowManyCasesItHas(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")
 	for range 2 {
-		p.move(number, "an", "submit")
-		p.move(number, "chi", "send_back")
+		p.transition(number, "an", "submit")
+		p.transition(number, "chi", "send_back")
 	}
-	p.move(number, "an", "ask")
+	p.transition(number, "an", "ask")
 
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK, "2 returns in 1 case", "2 times in 1 case")
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, "2 steps in 1 case")
@@ -125,7 +125,7 @@ func TestAFigureThatCountsNoCasesAlsoSaysHowManyCasesItHas(t *testing.T) {
 // Chi has 8 hours to sign. She took 16 for each of six cases, and has had Hải's for 64.
 func TestAListByExcessShowsTheExcessOfEachCase(t *testing.T) {
 	p := newSlowSigner(t)
-	page := p.getInEnglish("chi", "/cases?excess_in=2026-W48&charged=chi")
+	page := p.getInEnglish("chi", "/cases?overrun_in=2026-W48&charged=chi")
 	const whose = " of excess in working time, charged to "
 	if short, long := strings.Count(page.text, ">8 h"+whose), strings.Count(page.text, ">56 h"+whose); short != 6 || long != 1 {
 		t.Errorf("%d cases have 8 hours of excess, and %d have 56, in:\n%s", short, long, page.text)
@@ -137,7 +137,7 @@ func TestAListByExcessShowsTheExcessOfEachCase(t *testing.T) {
 // A reassignment takes the cases that wait too, which a list of the pending ones omits.
 func TestOnlyAListOfAllOfAnOfficersCasesOffersToReassignThem(t *testing.T) {
 	p := newFixture(t)
-	p.move(p.fileCase("Lý Thu"), "binh", "claim")
+	p.transition(p.fileCase("Lý Thu"), "binh", "claim")
 	p.expect(p.getInEnglish("an", "/cases?officer=binh&open"), http.StatusOK, "Reassign them all")
 	p.expectNone(p.getInEnglish("an", "/cases?officer=binh&pending"), "Reassign them all")
 }
@@ -147,7 +147,7 @@ func TestTheRowOfAnOutsideBodyLinksToItsCases(t *testing.T) {
 	const wait = "waits_for: agency\n    agency: Cơ quan thuế | Tax office"
 	p := newFixtureWith(t, strings.NewReplacer("waits_for: applicant", wait, "30 days", "2 days").Replace(permit))
 	waiting := p.fileCase("Vũ Nam")
-	p.move(waiting, "an", "ask")
+	p.transition(waiting, "an", "ask")
 	p.fileCase("Lý Thu")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 11)))
 

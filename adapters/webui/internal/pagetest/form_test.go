@@ -70,8 +70,8 @@ func TestAFormAsksForTheFileThatItsBranchIssues(t *testing.T) {
 		t.Errorf("the first branch does not insist on a file:\n%s", page.text)
 	}
 
-	act.move(number, "an", "ask")
-	act.move(number, "an", "bring")
+	act.transition(number, "an", "ask")
+	act.transition(number, "an", "bring")
 	act.expect(act.get("an", "/cases/"+number+"?do=submit"), http.StatusOK, `name="paper.drawing"`)
 	if isRequired() {
 		t.Error("the second branch requires the drawing")

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // boldWords matches what a guide has in bold. Words that end in a punctuation mark head a paragraph.
@@ -47,7 +47,7 @@ func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
 	}
 	var source string
 	for _, event := range []string{engine.Claim, engine.Forward, engine.TakeBack} { // the engine names these buttons
-		title := casefile.BuiltinTitle(event)
+		title := journal.BuiltinTitle(event)
 		source += `"` + title.VI + `" "` + title.EN + `" `
 	}
 	pages := read("*.go") + read("internal/*/*.go") + read("templates/*.html") + read("templates/*/*.html")
@@ -81,14 +81,14 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 		c.check(c.Advance(t.Context(), now.Add(d)))
 	}
 	returned := c.fileMaritalStatus("em", "Mai Thị Hoa", "em accept")
-	move := func(cmd engine.Command) {
+	transition := func(cmd engine.Command) {
 		_, err := c.in("phuong-hoan-kiem").Do(t.Context(), returned, cmd)
 		c.check(err)
 	}
 	advance(3 * time.Hour)
-	move(engine.Command{Actor: "nga", Event: "submit"})
+	transition(engine.Command{Actor: "nga", Event: "submit"})
 	advance(3 * time.Hour)
-	move(engine.Command{Actor: "anh", Event: "send_back", Input: map[string]any{engine.KeyReason: "Ghi lại nơi cư trú"}})
+	transition(engine.Command{Actor: "anh", Event: "send_back", Input: map[string]any{engine.KeyReason: "Ghi lại nơi cư trú"}})
 	c.fileMaritalStatus("em", "Phan Văn Lộc", "em accept", "nga claim")
 	advance(time.Hour)
 	c.fileMaritalStatus("em", "Ngô Thu Trang", "em accept")

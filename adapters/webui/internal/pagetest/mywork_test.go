@@ -48,7 +48,7 @@ func (act *fixture) expectRows(page response, want ...string) {
 func (act *fixture) fileForSignature(n int) (numbers []string) {
 	for i := range n {
 		number := act.fileCase(fmt.Sprint("Owner ", i+1))
-		act.move(number, "an", "submit")
+		act.transition(number, "an", "submit")
 		numbers = append(numbers, number)
 	}
 	return numbers
@@ -69,7 +69,7 @@ func TestALateStepDoesNotHideTheDueDate(t *testing.T) {
 	number := act.fileCase("Mai Thị Hoa")
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 11)))
-	act.move(number, "an", "claim")
+	act.transition(number, "an", "claim")
 	for _, address := range []string{"/", "/cases", "/cases?officer=an", "/cases?q=hoa"} {
 		row := act.row(act.get("an", address), number)
 		act.expect(row, http.StatusOK, `class="warning">Chậm bước 41 giờ`, "Hạn trả 01/12")
@@ -81,15 +81,15 @@ func TestALateStepDoesNotHideTheDueDate(t *testing.T) {
 func TestUrgentWorkComesFirstWhoeverClaimedIt(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	overdue := act.fileCase("Mai Thị Hoa")
-	act.move(overdue, "an", "submit")
+	act.transition(overdue, "an", "submit")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	unclaimed := act.fileCase("Lý Thị Hoa")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	stepLate := act.fileCase("Vũ Thị Hoa")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 17)))
-	act.move(overdue, "chi", "send_back")
+	act.transition(overdue, "chi", "send_back")
 	claimed := act.fileCase("Lê Thị Hoa")
-	act.move(claimed, "an", "claim")
+	act.transition(claimed, "an", "claim")
 	for _, address := range []string{"/", "/cases?q=hoa"} {
 		page := act.get("an", address)
 		act.expectRows(page, overdue, unclaimed, stepLate, claimed)
@@ -101,7 +101,7 @@ func TestUrgentWorkComesFirstWhoeverClaimedIt(t *testing.T) {
 func TestTheWorkListHasTabsAndPages(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(22)
-	act.move(numbers[0], "chi", "send_back")
+	act.transition(numbers[0], "chi", "send_back")
 	fresh := act.fileCase("Lý Thu")
 	for _, address := range []string{"/", "/?tab=unknown", "/?tab=explain", "/?many=1&from=-3"} {
 		page := act.get("binh", address)
@@ -119,8 +119,8 @@ func TestTheWorkListHasTabsAndPages(t *testing.T) {
 func TestAMoveReturnsToTheTabAndThePageOfItsRow(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(25)
-	act.move(numbers[0], "chi", "send_back")
-	act.move(numbers[1], "chi", "send_back")
+	act.transition(numbers[0], "chi", "send_back")
+	act.transition(numbers[1], "chi", "send_back")
 	act.fileCase("Lý Thu")
 
 	unit := act.get("binh", "/?tab=unit")
@@ -130,14 +130,14 @@ func TestAMoveReturnsToTheTabAndThePageOfItsRow(t *testing.T) {
 	act.expectRows(act.press("chi", secondPage, numbers[22], "sign", nil), numbers[23:]...)
 	act.expect(act.get("chi", "/?from=20&do=send_back&case="+numbers[23]), http.StatusOK, `href="/?from=20#`+numbers[23])
 
-	act.move(numbers[23], "chi", "send_back")
+	act.transition(numbers[23], "chi", "send_back")
 	act.expectRows(act.press("chi", secondPage, numbers[23], "sign", nil), numbers[24])
 }
 
 func TestAMoveReturnsToNoOtherSite(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Lý Thu")
-	done := act.post("an", "/cases/"+number, url.Values{"do": {"submit"}, "base": {act.base(number)}, "from": {"//example.org/?tab=unit"}})
+	done := act.post("an", "/cases/"+number, url.Values{"do": {"submit"}, "etag": {act.etag(number)}, "from": {"//example.org/?tab=unit"}})
 	if to := done.Header().Get("Location"); !strings.HasPrefix(to, "/cases/"+number) {
 		t.Errorf("the move leads to %q", to)
 	}
@@ -174,12 +174,12 @@ func TestARequestIsARowWithTheAskingOfficeAndItsOwnDueDate(t *testing.T) {
     waits_for: child
     within: 4 working days
     opens: {leaders: {at: signer, within: 3 working days}}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
   supplement:
 `).Replace(tenDayPermit))
 	number := act.fileCase("Lý Thu")
-	act.move(number, "an", "consult")
+	act.transition(number, "an", "consult")
 	act.check(act.RunOnce(t.Context()))
 	act.expect(act.get("chi", "/"), http.StatusOK, "1 việc đang chờ", ">Một cửa hỏi</span>", "Hạn trả 19/11")
 	waiting := act.get("an", "/?tab=waiting")
@@ -191,8 +191,8 @@ func TestACaseThatChangedIsNotSignedWithTheRest(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(2)
 	form := url.Values{"do": {"sign"}, "case": {act.selected(numbers[0]), act.selected(numbers[1])}}
-	act.move(numbers[1], "chi", "send_back")
-	act.move(numbers[1], "an", "submit")
+	act.transition(numbers[1], "chi", "send_back")
+	act.transition(numbers[1], "an", "submit")
 	page := act.post("chi", "/many", form)
 	act.expectRows(page, numbers[0])
 	act.expect(page, http.StatusOK, "vừa có thay đổi", "261116-0002")
@@ -209,7 +209,7 @@ func TestAConfirmationSendsNoCaseThatItDoesNotList(t *testing.T) {
 	act := newFixture(t)
 	own := act.fileCase("Lý Thu")
 	others := act.fileCase("Mai Thị Hoa")
-	act.move(others, "an", "claim")
+	act.transition(others, "an", "claim")
 	page := act.post("binh", "/many", url.Values{"case": {act.selected(own), act.selected(others)}})
 	act.expectRows(page, own)
 	act.expect(page, http.StatusOK, act.selected(own))
@@ -262,7 +262,7 @@ func TestCasesThatAreSignedTogetherKeepTheirOwnTitles(t *testing.T) {
 		Procedure: "copy", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": "Lý Thu"}},
 	})
 	act.check(err)
-	act.move(toCertify.Number, "an", "submit")
+	act.transition(toCertify.Number, "an", "submit")
 
 	page := act.post("chi", "/many", url.Values{"case": {act.selected(toSign), act.selected(toCertify.Number)}, "do": {"sign"}})
 	act.expect(page, http.StatusOK, "<h1>Ký / Chứng thực: ", ">Ký / Chứng thực</button>")
@@ -280,7 +280,7 @@ func TestCasesThatAreSignedTogetherKeepTheirOwnTitles(t *testing.T) {
 func TestASubstituteSignsOwnAndOthersCasesTogether(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(2)
-	act.move(numbers[0], "chi", "claim")
+	act.transition(numbers[0], "chi", "claim")
 	act.load(strings.Replace(wardFile, "officers: {chi:", "officers: {dao: [signer], chi:", 1) +
 		`leave: [{officer: chi, from: "2026-11-17", to: "2026-11-20", substitute: dao}]`)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
@@ -304,7 +304,7 @@ func TestTheBarOffersWhatAllSelectedCasesAllow(t *testing.T) {
 	act.load(strings.Replace(wardFile, "officers: {chi:", "officers: {binh: {name: Lê Thị Bình, roles: [signer]}, chi:", 1))
 	toSign := act.fileForSignature(1)[0]
 	toSubmit := act.fileCase("Lý Thu")
-	act.move(toSubmit, "binh", "claim")
+	act.transition(toSubmit, "binh", "claim")
 	page := act.post("binh", "/many", url.Values{"case": {act.selected(toSign), act.selected(toSubmit)}})
 	act.expect(page, http.StatusOK, "không có thao tác chung")
 	act.expectNone(page, `name="do"`)
@@ -324,8 +324,8 @@ func TestTheBarOffersWhatAllSelectedCasesAllow(t *testing.T) {
 // The one action is Enter. Namesakes need no further click, because each row has the holder and the due date.
 func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
-	act.move(act.fileCase("Ngô Thu"), "binh", "claim")
-	act.move(act.fileCase("Ngô Nam"), "an", "submit")
+	act.transition(act.fileCase("Ngô Thu"), "binh", "claim")
+	act.transition(act.fileCase("Ngô Nam"), "an", "submit")
 	b, address := act.browse(new("an"))
 	for lang, want := range map[string][]string{
 		"vi": {"Lê Thị Bình Một cửa", "Lãnh đạo chưa phân công", "Hạn trả 01/12"},
@@ -352,7 +352,7 @@ func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
 func TestAWorkListReadsOnlyItsRowsAndTheirRelatives(t *testing.T) {
 	w := newWardWithCases(t, 40)
 	for i := range 30 {
-		w.move(w.fileCase(fmt.Sprint("Neighbour ", i)), "binh", "claim")
+		w.transition(w.fileCase(fmt.Sprint("Neighbour ", i)), "binh", "claim")
 	}
 	changed := w.fileCase("Lý Thu")
 	w.check(w.RunOnce(t.Context()))
@@ -369,7 +369,7 @@ func TestAWorkListReadsOnlyItsRowsAndTheirRelatives(t *testing.T) {
 	expectReads("/reception", 9+5, "Cần làm 9", "Chờ bổ sung 8")
 	expectReads("/?tab=waiting", 8*3, "Chờ nơi khác 8") // each has two children
 
-	w.move(changed, "binh", "claim")
+	w.transition(changed, "binh", "claim")
 	w.check(w.RunOnce(t.Context()))
 	expectReads("/", 8, "Cần làm 8")
 
@@ -395,7 +395,7 @@ func TestTheOutlineFollowsOtherNodesAndTheTime(t *testing.T) {
 	compare := func(stage, officer string) {
 		now, err := writer.Now(t.Context())
 		writer.check(err)
-		outline := read(officer, view.Query{Mine: officer, Outline: true}).Outline
+		outline := read(officer, view.Query{Mine: officer, Worklist: true}).Worklist
 		followUps := read(officer, view.Query{Report: view.ReportFilter{FollowUp: true}}).Cases
 
 		got := map[string]string{"follow-ups": fmt.Sprint(outline.FollowUps)}
@@ -420,9 +420,9 @@ func TestTheOutlineFollowsOtherNodesAndTheTime(t *testing.T) {
 		name  string
 		reach func()
 	}{
-		{"claimed", func() { writer.move(held, "binh", "claim") }},
-		{"sent back", func() { writer.move(numbers[0], "chi", "send_back") }},
-		{"ended", func() { writer.move(numbers[1], "chi", "sign") }},
+		{"claimed", func() { writer.transition(held, "binh", "claim") }},
+		{"sent back", func() { writer.transition(numbers[0], "chi", "send_back") }},
+		{"ended", func() { writer.transition(numbers[1], "chi", "sign") }},
 		{"due today", advance(1, 0)},
 		{"overdue", advance(14, 0)},
 		{"a head is away", advance(14, 5)},

@@ -21,7 +21,7 @@ roles: {desk: Desk, survey: Survey office}
 data: {owner: {type: string, personal: true, title: Owner}}
 open: {title: Receive, by: desk, needs: [owner], to: measure}
 states:
-  measure: {at: survey, owner: desk, duty: Measure, within: 2 working days, moves: {measured: {title: Measured, to: done}}}
+  measure: {at: survey, owner: desk, duty: Measure, within: 2 working days, transitions: {measured: {title: Measured, to: done}}}
   done: {title: Done, outcome: done}
 `
 
@@ -66,7 +66,7 @@ func TestEveryPageOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 	act, asking, confidential := newAskingWard(t)
 	const missing = "xa-a-261116-0099"
 
-	walk := func(user string) (faults []string) {
+	walk := func(user string) (diags []string) {
 		for _, pattern := range mountedRoutes(t) {
 			isAboutCase := strings.Contains(pattern, "{case}") || pattern == "POST /many"
 			for _, district := range []string{"", "xa-a"} {
@@ -75,7 +75,7 @@ func TestEveryPageOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 					answer := act.visit(user, pattern, district, ref)
 					for _, secret := range []string{"Zhidden", confidential.Number, confidential.Case} {
 						if strings.Contains(answer, secret) {
-							faults = append(faults, where+" shows "+secret)
+							diags = append(diags, where+" shows "+secret)
 						}
 					}
 					return answer
@@ -84,19 +84,19 @@ func TestEveryPageOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 				absent := visit(missing)
 				isAlwaysNew := pattern == "POST /admin/invitation" // it shows a new secret each time
 				if visit(confidential.Number) != absent && !isAlwaysNew {
-					faults = append(faults, where+" tells the confidential case from a missing one")
+					diags = append(diags, where+" tells the confidential case from a missing one")
 				}
 				// Other pages may list the request, whose number begins with that of the asking case.
 				if isAboutCase && visit(asking.Number) != absent {
-					faults = append(faults, where+" tells the asking case from a missing one")
+					diags = append(diags, where+" tells the asking case from a missing one")
 				}
 			}
 		}
-		return faults
+		return diags
 	}
 	for _, user := range firstUnlessFull([]string{"survey:an", "survey:binh", "survey:oanh", "survey:phuc"}) {
-		for _, fault := range walk(user) {
-			t.Errorf("signed in as %s: %s", user, fault)
+		for _, diag := range walk(user) {
+			t.Errorf("signed in as %s: %s", user, diag)
 		}
 	}
 
@@ -104,9 +104,9 @@ func TestEveryPageOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 	act.expect(act.get("survey:binh", "/cases/"+asking.Number+".1"), http.StatusOK, "Owner Served")
 
 	// The walk must notice each kind of leak, which the officer who holds both cases plays here.
-	faults := strings.Join(walk("an"), "\n")
+	diags := strings.Join(walk("an"), "\n")
 	for _, kind := range []string{"shows Zhidden", "tells the confidential case", "tells the asking case"} {
-		if !strings.Contains(faults, kind) {
+		if !strings.Contains(diags, kind) {
 			t.Errorf("the walk does not report %q", kind)
 		}
 	}

@@ -24,25 +24,25 @@ func newSlowSigner(t *testing.T) *fixture {
 `)
 	submit := func(owner string) string {
 		number := p.fileCase(owner)
-		p.move(number, "an", "submit")
+		p.transition(number, "an", "submit")
 		return number
 	}
 	advance := func(days int) { p.check(p.Advance(t.Context(), monday.Add(time.Duration(days)*24*time.Hour))) }
 
-	p.move(submit("Hà Minh Châu"), "chi", "sign")
-	p.move(submit("Đỗ Thanh Hải"), "chi", "claim")
+	p.transition(submit("Hà Minh Châu"), "chi", "sign")
+	p.transition(submit("Đỗ Thanh Hải"), "chi", "claim")
 	var slow []string // they are due on 23 November, the day on which Chi gets them
 	for i := range 6 {
 		slow = append(slow, p.fileCase(fmt.Sprint("Lý Văn Tâm ", i)))
 	}
 	advance(7)
-	p.move(submit("Trần Thị Mai"), "chi", "send_back")
+	p.transition(submit("Trần Thị Mai"), "chi", "send_back")
 	for _, number := range slow {
-		p.move(number, "an", "submit")
+		p.transition(number, "an", "submit")
 	}
 	advance(9)
 	for _, number := range slow {
-		p.move(number, "chi", "sign")
+		p.transition(number, "chi", "sign")
 	}
 	advance(10)
 	return p

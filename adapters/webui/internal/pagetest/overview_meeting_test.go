@@ -53,12 +53,12 @@ func newWardAtMeeting(t *testing.T) (p *fixture, overdue string) {
 	p = newFixture(t)
 	p.workIn("xa-a", "submit", "sign")
 	overdue = p.fileCase("Trần Thị Nở")
-	p.move(overdue, "an", "submit")
-	p.move(overdue, "chi", "claim")
-	p.move(p.fileCase("Vũ Nam"), "binh", "ask")
+	p.transition(overdue, "an", "submit")
+	p.transition(overdue, "chi", "claim")
+	p.transition(p.fileCase("Vũ Nam"), "binh", "ask")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 11)))
-	p.move(p.fileCase("Lý Thu"), "binh", "claim")
+	p.transition(p.fileCase("Lý Thu"), "binh", "claim")
 	p.check(p.RunOnce(t.Context()))
 	return p, overdue
 }
@@ -98,7 +98,7 @@ func TestTheMeetingOpensOnTheLastFourWeeks(t *testing.T) {
 func TestMondaysPagesNameOnlyLastWeeksBottleneck(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14).Add(-time.Hour)))
-	p.move(overdue, "chi", "send_back")
+	p.transition(overdue, "chi", "send_back")
 
 	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Bottleneck: <b>Sign</b>", "56 h of excess")
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, "56 h of excess")
@@ -180,14 +180,14 @@ func newCrowdedWard(t *testing.T) *fixture {
 			if opened%5 == 0 { // it stays with its team
 				continue
 			}
-			p.move(number, clerk, "submit")
+			p.transition(number, clerk, "submit")
 			if opened%3 != 0 {
-				p.move(number, "chi", "sign")
+				p.transition(number, "chi", "sign")
 			}
 		}
 	}
 	open(0, "an", "mot-cua")
-	p.move(open(1, "an", "mot-cua"), "an", "ask")
+	p.transition(open(1, "an", "mot-cua"), "an", "ask")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7*(weeks-1)+4)))
 	p.check(p.RunOnce(t.Context()))
 	return p

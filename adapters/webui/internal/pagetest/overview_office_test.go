@@ -16,7 +16,7 @@ legal: {basis: [Land law]}
 roles: {desk: Desk, signer: Signatory, survey: Survey office}
 data:
   owner: {type: string, personal: true, title: Owner}
-clocks:
+timers:
   legal: {title: Time limit, basis: [Land law], within: 2 working days, starts: [check], stops: [done]}
 open: {title: File, by: desk, needs: [owner], to: check}
 states:
@@ -24,13 +24,13 @@ states:
     owner: desk
     duty: Check
     within: 4 working hours
-    moves: {send: {title: Send, to: measure}}
+    transitions: {send: {title: Send, to: measure}}
   measure:
     at: survey
     owner: desk
     duty: Measure
     within: 8 working hours
-    moves: {measured: {title: Measured, to: done}}
+    transitions: {measured: {title: Measured, to: done}}
   done: {title: Done, outcome: done}
 `
 
@@ -57,7 +57,7 @@ func newSurveyedWard(t *testing.T, permit string) *fixture {
 func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
 	p := newSurveyedWard(t, surveyedPermit)
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "send")
+	p.transition(number, "an", "send")
 	p.check(p.RunOnce(t.Context()))
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
 	p.check(p.RunOnce(t.Context()))
@@ -106,7 +106,7 @@ func TestAWardIsNotBlamedForTheReturnsOfAnOfficeElsewhere(t *testing.T) {
 	p := newSurveyedWard(t, permit)
 	number := p.fileCase("Trần Thị Nở")
 	for i, request := range []string{".1", ".2", ".3"} {
-		p.move(number, "an", "send")
+		p.transition(number, "an", "send")
 		p.check(p.RunOnce(t.Context()))
 		p.check(p.Advance(t.Context(), monday.AddDate(0, 0, i+1)))
 		_, err := p.in("survey").Do(t.Context(), number+request, engine.Command{
@@ -133,7 +133,7 @@ func TestAnOverdueCaseNamesTheOfficesThatHaveNotAnswered(t *testing.T) {
 	).Replace(surveyedPermit)
 	p := newSurveyedWard(t, permit)
 	number := p.fileCase("Trần Thị Nở")
-	p.move(number, "an", "send")
+	p.transition(number, "an", "send")
 	p.check(p.RunOnce(t.Context()))
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 7)))
 	p.check(p.RunOnce(t.Context()))

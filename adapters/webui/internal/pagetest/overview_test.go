@@ -28,23 +28,23 @@ func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 	p = newFixture(t)
 	settle := func(signAfterDays int) {
 		number := p.fileCase("Lê Văn Tám")
-		p.move(number, "an", "submit")
+		p.transition(number, "an", "submit")
 		now, err := p.Now(t.Context())
 		p.check(err)
 		p.check(p.Advance(t.Context(), now.AddDate(0, 0, signAfterDays)))
-		p.move(number, "chi", "sign")
+		p.transition(number, "chi", "sign")
 	}
 	settle(0)
 	overdue = p.fileCase("Trần Thị Nở")
-	p.move(overdue, "an", "submit") // which starts its timer
+	p.transition(overdue, "an", "submit") // which starts its timer
 	settle(10)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 18)))
 	settle(0)
 	settle(0)
 	round := p.fileCase("Vũ Nam")
 	for range 4 {
-		p.move(round, "an", "submit")
-		p.move(round, "chi", "send_back")
+		p.transition(round, "an", "submit")
+		p.transition(round, "chi", "send_back")
 	}
 	p.check(p.RunOnce(t.Context()))
 	return p, overdue
@@ -249,7 +249,7 @@ func TestTheOverviewInABrowser(t *testing.T) {
 func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Mai Thị Hoa")
-	p.move(number, "an", "submit")
+	p.transition(number, "an", "submit")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	p.expect(p.get("chi", "/city"), 200, "Hôm nay không có hồ sơ quá hạn", "1 hồ sơ chậm bước")
 	p.expect(p.get("chi", "/city?message"), 200, "0 hồ sơ quá hạn, 1 chậm bước", "Chậm bước:\n", number, "23/11")
@@ -259,7 +259,7 @@ func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
 // The signature was due on Tuesday the 17th, and the result is due on Monday the 23rd.
 func TestTheMessageCountsAResultThatIsDueBehindALateStep(t *testing.T) {
 	p := newFixture(t)
-	p.move(p.fileCase("Mai Thị Hoa"), "an", "submit")
+	p.transition(p.fileCase("Mai Thị Hoa"), "an", "submit")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 step late, 1 due Monday.")
@@ -274,8 +274,8 @@ func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")
 	for range 4 {
-		p.move(number, "an", "submit")
-		p.move(number, "chi", "send_back")
+		p.transition(number, "an", "submit")
+		p.transition(number, "chi", "send_back")
 	}
 	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.KeyReason: "Nhầm thủ tục"}}
 	_, err := p.in("xa-a").Do(t.Context(), number, void)

@@ -162,7 +162,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	for _, got := range []response{ // a user of this ward whose id also exists in the other
 		p.get("em", "/cases/"+a.Number),
 		p.get("em", "/cases/"+a.Number+"/receipt"),
-		p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}, "base": {"1-0123456789abcdef"}}),
+		p.post("em", "/cases/"+a.Number, url.Values{"do": {"claim"}, "etag": {"1-0123456789abcdef"}}),
 		p.post("em", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1-0123456789abcdef"}}),
 	} {
 		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ «"+a.Number+"».") || strings.Contains(got.text, "Lê Thị Xa") {
@@ -215,7 +215,7 @@ func TestThePageOfTheTutorialsCase(t *testing.T) {
 	sendBack := func(reason string) engine.Command {
 		return engine.Command{Event: "send_back", Input: map[string]any{"reason": reason}}
 	}
-	for _, move := range []struct {
+	for _, transition := range []struct {
 		officer   string
 		day, hour int
 		command   engine.Command
@@ -224,7 +224,7 @@ func TestThePageOfTheTutorialsCase(t *testing.T) {
 		{"alice", 21, 10, validate}, {"bob", 23, 14, sendBack("Still not ours")},
 		{"alice", 24, 11, validate},
 	} {
-		_, err := as(move.officer, move.day, move.hour, 0).Do(t.Context(), opened.Case, move.command)
+		_, err := as(transition.officer, transition.day, transition.hour, 0).Do(t.Context(), opened.Case, transition.command)
 		p.check(err)
 	}
 	as("bob", 27, 15, 0)

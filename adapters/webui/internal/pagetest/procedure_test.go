@@ -42,11 +42,11 @@ func newQueuedWard(t *testing.T) *fixture {
 	waiting := p.fileCase("Vũ Thị Hoa")
 	p.fileCase("Đỗ Văn Nam")
 	for _, number := range []string{signed, returned, waiting} {
-		p.move(number, "an", "submit")
+		p.transition(number, "an", "submit")
 	}
-	p.move(signed, "chi", "sign")
-	p.move(returned, "chi", "send_back")
-	p.move(returned, "an", "submit")
+	p.transition(signed, "chi", "sign")
+	p.transition(returned, "chi", "send_back")
+	p.transition(returned, "an", "submit")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8)))
 	return p
@@ -70,8 +70,8 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 		`data-step="examine" href="([^"]*)"`:     1,
 		`data-step="sign" href="([^"]*)"`:        2,
 
-		`href="([^"]*excess_in[^"]*step=sign)"[^>]*>Bước 2 đang tắc`:  2,
-		`href="([^"]*excess_in[^"]*step=sign)">\s*<text[^>]*>Vượt 64`: 2,
+		`href="([^"]*overrun_in[^"]*step=sign)"[^>]*>Bước 2 đang tắc`:  2,
+		`href="([^"]*overrun_in[^"]*step=sign)">\s*<text[^>]*>Vượt 64`: 2,
 	} {
 		address := html.UnescapeString(regexp.MustCompile(link).FindStringSubmatch(page.text)[1])
 		list := p.get("an", address)
@@ -125,7 +125,7 @@ func TestTheMapInABrowser(t *testing.T) {
 
 func TestACaseWithItsResultIsNotPendingOnTheMap(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(strings.Replace(permit, "to: done", "to: collect", 1), "stops: [done]", "stops: [collect]", 1)+
-		"  collect: {owner: desk, duty: Trả kết quả | Hand over, waits_for: applicant, within: 30 days, moves: {hand_over: {title: Trả | Hand over, to: done}}}\n")
+		"  collect: {owner: desk, duty: Trả kết quả | Hand over, waits_for: applicant, within: 30 days, transitions: {hand_over: {title: Trả | Hand over, to: done}}}\n")
 	p.fileCase("Lê Văn Tám")
 	p.workIn("xa-a", "submit", "sign")
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK, "1 case is pending")

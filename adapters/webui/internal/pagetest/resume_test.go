@@ -97,8 +97,8 @@ func TestAFormKeepsItsInput(t *testing.T) {
 func TestEveryFormOutlivesItsSession(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
-	act.move(number, "an", "ask")
-	act.move(number, "an", "bring")
+	act.transition(number, "an", "ask")
+	act.transition(number, "an", "bring")
 	const typed = "Lời đã gõ"
 	for address, x := range map[string]struct {
 		form url.Values
@@ -150,16 +150,16 @@ func TestTheTextOfAFormIsBounded(t *testing.T) {
 // The applicant came in time, but the case lapsed. The scan outlives a mistyped time and the preview.
 func TestAReopeningKeepsItsFiles(t *testing.T) {
 	lapsing := strings.NewReplacer(
-		"within: 30 days\n    moves:\n",
-		"within: 2 days\n    moves:\n      lapse: {title: Hết hạn | Lapse, after: expiry, issues: notice, to: lapsed}\n",
+		"within: 30 days\n    transitions:\n",
+		"within: 2 days\n    transitions:\n      lapse: {title: Hết hạn | Lapse, after: expiry, issues: notice, to: lapsed}\n",
 		"  done: {", "  lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}\n  done: {",
 	).Replace(permit)
 	act := newFixtureWith(t, lapsing)
 	number := act.fileCase("Trần Thị Nở")
-	act.move(number, "binh", "ask")
+	act.transition(number, "binh", "ask")
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	input := url.Values{"do": {engine.Reopen}, "value.reason": {"Đã nộp tại quầy"}, "value." + engine.KeyStated: {"hôm kia"}}
-	input.Set("base", act.base(number))
+	input.Set("etag", act.etag(number))
 	input.Set("from", "correct")
 	page := act.send("binh", act.upload("/cases/"+number+"/correct", input, scan()))
 	act.expect(page, http.StatusUnprocessableEntity, "Đã nộp tại quầy", `aria-invalid="true"`)

@@ -22,7 +22,7 @@ states:
     owner: signer
     duty: Khảo sát | Survey
     within: 2 working days
-    moves:
+    transitions:
       ask: {title: Yêu cầu bổ sung | Ask for papers, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       agree: {title: Đồng ý | Agree, to: done}
       stop: {title: Thôi | Stop, by: parent, to: stopped}
@@ -31,7 +31,7 @@ states:
     waits_for: applicant
     duty: Chờ bổ sung | Wait for papers
     within: 30 days
-    moves:
+    transitions:
       bring: {title: Bổ sung | Bring them, by: [applicant, signer], needs: [drawing], to: survey}
       stop: {by: parent, to: stopped}
   done: {title: Đồng ý | Agreed, outcome: done}
@@ -50,14 +50,14 @@ func TestTheSlipOfAChildHasTheApplicantsNumber(t *testing.T) {
     opens:
       first: {procedure: survey, at: signer}
       second: {procedure: survey, at: signer}
-    moves:
+    transitions:
       answered: {title: Đã khảo sát | Surveyed, after: all children, to: examine}
   supplement:
 `).Replace(permit)}
 	p := newFixtureOf(t, func(name string) ([]byte, error) { return []byte(texts[name]), nil })
 	p.load(strings.Replace(wardFile, "procedures: {", "procedures: {survey: {version: 1}, ", 1))
 	number := p.fileCase("Đỗ Minh")
-	p.move(number, "an", "consult")
+	p.transition(number, "an", "consult")
 	p.check(p.RunOnce(t.Context()))
 	for _, child := range []string{number + ".1", number + ".2"} {
 		_, err := p.in("xa-a").Do(t.Context(), child, engine.Command{

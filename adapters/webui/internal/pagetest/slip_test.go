@@ -31,7 +31,7 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
 	other := p.fileCase("Đỗ Minh")
 	at := "/cases/" + number + "/"
-	say := func(event, reason string, values map[string]any) {
+	tr := func(event, reason string, values map[string]any) {
 		t.Helper()
 		if values == nil {
 			values = map[string]any{}
@@ -41,22 +41,22 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 		p.check(err)
 	}
 	p.expect(p.get("an", at+"receipt"), http.StatusNotFound)
-	p.move(number, "an", "ask")
+	p.transition(number, "an", "ask")
 	p.expect(p.get("an", at+"supplement_request"), http.StatusOK, "Mẫu số 02, Thông tư 13/2026/TT-BTP",
 		"<li>Bản vẽ</li>", "Thiếu bản vẽ", "NGƯỜI HƯỚNG DẪN", "<b>Nguyễn Văn An</b>", "ngày 16/12/2026")
-	p.move(number, "an", "bring")
-	p.move(number, "an", "submit")
-	say("apologise", "Người ký đi vắng", map[string]any{"promised": "2026-11-27"})
+	p.transition(number, "an", "bring")
+	p.transition(number, "an", "submit")
+	tr("apologise", "Người ký đi vắng", map[string]any{"promised": "2026-11-27"})
 	p.expect(p.get("an", at+"apology"), http.StatusOK, "Mẫu số 04", "Kính gửi: Trần Thị Nở",
 		"hẹn trả vào 17 giờ 00, thứ hai ngày 23/11/2026", "Người ký đi vắng", "thứ sáu ngày 27/11/2026",
 		"THỦ TRƯỞNG", "<b>Phạm Chi</b>")
-	p.move(number, "chi", "send_back")
+	p.transition(number, "chi", "send_back")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 3)))
-	p.move(number, "an", "submit")
-	say("refuse", "Không đủ điều kiện", nil)
+	p.transition(number, "an", "submit")
+	tr("refuse", "Không đủ điều kiện", nil)
 	p.expect(p.get("an", at+"refusal"), http.StatusOK, "Thông báo từ chối giải quyết", "Không đủ điều kiện", "<dd>Trần Thị Nở</dd>")
 	p.expect(p.get("an", "/cases/"+number), http.StatusOK, `refusal?entry=`)
-	p.expect(p.get("an", "/cases/"+number+"?journal"), http.StatusOK, `supplement_request?entry=`, `href="`+at+`control_sheet"`)
+	p.expect(p.get("an", "/cases/"+number+"?history"), http.StatusOK, `supplement_request?entry=`, `href="`+at+`control_sheet"`)
 
 	sheet := p.get("an", at+"control_sheet")
 	p.expect(sheet, http.StatusOK, "Mẫu số 07", "Giao: Một cửa<br>Nhận: Lãnh đạo", "Giao: Lãnh đạo<br>Nhận: Một cửa", "Trước hạn", "Quá hạn", "Trả lại (lần 1)")
@@ -65,7 +65,7 @@ func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
 	}
 
 	p.expect(p.get("an", at+"receipt"), http.StatusOK, "<dt>Địa chỉ:</dt><dd>12 Hàng Bông</dd>", "<dd>0912 345 678</dd>", "<dd>qua dịch vụ bưu chính</dd>")
-	p.move(other, "an", "withdraw")
+	p.transition(other, "an", "withdraw")
 	p.expect(p.get("an", "/cases/"+other+"/stop_notice"), http.StatusOK, "Mẫu số 06", "<dd>Đỗ Minh</dd>", "dừng giải quyết hồ sơ này")
 	p.expect(p.get("chi", "/cases/"+other+"/stop_notice"), http.StatusForbidden)
 	p.expect(p.get("chi", "/cases/"+other+"/control_sheet"), http.StatusOK)

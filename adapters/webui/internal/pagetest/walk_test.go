@@ -161,16 +161,16 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 	if opinion != "" {
 		d = d.Request(opinion)
 	}
-	moves := slices.Clone(d.States[slices.IndexFunc(d.States, func(s procedure.StateDef) bool { return s.Name == c.State })].Moves)
-	rank := func(m procedure.MoveDef) int {
+	transitions := slices.Clone(d.States[slices.IndexFunc(d.States, func(s procedure.StateDef) bool { return s.Name == c.State })].Transitions)
+	rank := func(m procedure.TransitionDef) int {
 		n := w.taken[c.ID+c.State+m.Event]
 		if n == 0 && w.detours[c.Procedure] == m.Event {
 			return -1
 		}
 		return n
 	}
-	slices.SortStableFunc(moves, func(a, b procedure.MoveDef) int { return rank(a) - rank(b) })
-	for _, m := range moves {
+	slices.SortStableFunc(transitions, func(a, b procedure.TransitionDef) int { return rank(a) - rank(b) })
+	for _, m := range transitions {
 		if m.To == "" && len(m.Choose) == 0 {
 			continue
 		}

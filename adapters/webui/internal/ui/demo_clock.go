@@ -11,7 +11,7 @@ type ClockBar struct {
 	IsPaused bool
 	Speed    int
 	Back     string   // the page to return to
-	Holder   DemoRole // on the page of a case, whoever has to act on it; otherwise it has no officer
+	Assignee DemoRole // on the page of a case, whoever has to act on it; otherwise it has no officer
 }
 
 // newClockBar returns nil outside a demo.

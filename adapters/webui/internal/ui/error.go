@@ -49,14 +49,14 @@ func (req *Request) describeError(err error) (status int, message string) {
 	}
 
 	req.LogFailure("a page failed", err)
-	message = req.Say("The server failed. Your last action may have been recorded, so check the case or the page before you repeat it.")
+	message = req.Tr("The server failed. Your last action may have been recorded, so check the case or the page before you repeat it.")
 	if errs.IsDamagedCase(err) { // trying again would not help
 		message = req.Explain(err) + " " +
-			req.Say("The case cannot be shown or processed until it is restored from a backup. Tell an administrator.")
+			req.Tr("The case cannot be shown or processed until it is restored from a backup. Tell an administrator.")
 	}
 	// The log record has the same id. A request has none unless the middleware in front of this handler gave it one.
 	if id := web.RequestOf(req.Ctx()).ID; id != "" {
-		message += req.Say(" Reference for the administrator: %s.", id)
+		message += req.Tr(" Reference for the administrator: %s.", id)
 	}
 	return status, message
 }
@@ -64,7 +64,7 @@ func (req *Request) describeError(err error) (status int, message string) {
 // RenderError renders the error page.
 func (req *Request) RenderError(err error) {
 	status, message := req.describeError(err)
-	page := errorPage{req.NewLayout(req.Say("Cannot show this page"), ""), message}
+	page := errorPage{req.NewLayout(req.Tr("Cannot show this page"), ""), message}
 	if err := req.Render(status, "ui/error.html", page); err != nil {
 		http.Error(req.W, message, status)
 	}
@@ -73,7 +73,7 @@ func (req *Request) RenderError(err error) {
 // RenderPublicError is RenderError for a page that needs no sign-in.
 func (req *Request) RenderPublicError(err error) {
 	status, message := req.describeError(err)
-	page := errorPage{req.NewPublicLayout(req.Say("Cannot show this page")), message}
+	page := errorPage{req.NewPublicLayout(req.Tr("Cannot show this page")), message}
 	if err := req.Render(status, "publicError", page); err != nil {
 		http.Error(req.W, message, status)
 	}

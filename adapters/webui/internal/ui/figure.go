@@ -18,7 +18,7 @@ func (req *Request) InCases(text string, count, cases int) string {
 	if count == cases {
 		return text
 	}
-	return req.Say("%[2]s in %[1]d {case|cases}", cases, text)
+	return req.Tr("%[2]s in %[1]d {case|cases}", cases, text)
 }
 
 // GroupDigits formats a count: "48.210" in Vietnamese, "48,210" in English.

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Say formats a message in one language.
-func Say(l i18n.Lang, msg i18n.Msg, args ...any) string { return msg.In(l, args...) }
+// Tr formats a message in one language.
+func Tr(l i18n.Lang, msg i18n.Msg, args ...any) string { return msg.In(l, args...) }
 
 // Sentence capitalises a phrase and ends it with a full stop.
 func Sentence(s string) string { return i18n.Capitalise(s) + "." }
@@ -60,6 +60,6 @@ func (req *Request) Hours(seconds int64) string {
 
 // FormatMoment returns when an entry was made.
 func (req *Request) FormatMoment(c *view.CaseDetail, seq int64) string {
-	at := c.Journal[seq-1].At
+	at := c.History[seq-1].At
 	return c.Calendar.Local(at).Format("15:04 ") + timetext.ShortDate(c.Calendar.DateOf(at)).In(req.Lang)
 }

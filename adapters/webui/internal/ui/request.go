@@ -61,8 +61,8 @@ func (req *Request) Load() (err error) {
 // Ctx returns the context of the request.
 func (req *Request) Ctx() context.Context { return req.R.Context() }
 
-// Say formats a message in the language of the page.
-func (req *Request) Say(msg i18n.Msg, args ...any) string { return Say(req.Lang, msg, args...) }
+// Tr formats a message in the language of the page.
+func (req *Request) Tr(msg i18n.Msg, args ...any) string { return Tr(req.Lang, msg, args...) }
 
 // Render responds with a page. Nothing is sent if the template fails.
 func (req *Request) Render(status int, name string, model any) error {

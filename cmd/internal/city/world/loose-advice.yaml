@@ -17,7 +17,7 @@ states:
     owner: adviser
     duty: "Nghiên cứu, trả lời | Study the question, answer"
     within: 2 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, needs: [advice], issues: notice, to: answered}
       recall: {title: Không cần nữa | No longer needed, by: parent, to: recalled}
   answered: {title: Đã trả lời | Answered, outcome: done}

@@ -16,7 +16,7 @@ documents:
   draft: Dự thảo | Draft
 data:
   hard: {type: boolean, by: applicant, title: Việc khó | Hard to answer}
-clocks:
+timers:
   reply:
     title: Thời hạn trả lời | Time limit to reply
     basis: [Quy trình của thành phố mô phỏng]
@@ -31,7 +31,7 @@ states:
     within:
       - {when: data.hard, within: 18 working days}
       - 4 working days
-    moves:
+    transitions:
       study: {title: Ghi kết quả nghiên cứu | Add a study, needs: [study]}
       submit: {title: Trình ký | Submit for signature, needs: [draft], to: sign}
       void: {title: Hủy vì nhập nhầm | Void as entered by mistake, needs: [reason], to: voided}
@@ -39,7 +39,7 @@ states:
     owner: signer
     duty: Ký và gửi | Sign and send
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: answered}
   answered: {title: Đã trả lời | Answered, outcome: done}
   voided: {title: Đã hủy vì nhập nhầm | Voided as entered by mistake, outcome: cancelled}

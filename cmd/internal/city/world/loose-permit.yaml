@@ -27,7 +27,7 @@ data:
   owner: {type: string, personal: true, title: Chủ đầu tư | Owner}
   floors: {type: integer, title: Số tầng | Floors}
   promised: {type: date, title: Ngày hẹn lại | New date}
-clocks:
+timers:
   legal:
     title: Thời hạn cấp phép | Time limit for the permit
     basis: [Quy trình của thành phố mô phỏng]
@@ -50,7 +50,7 @@ states:
     owner: one_stop
     duty: "Kiểm tra giấy tờ, tiếp nhận | Check the papers, receive the dossier"
     within: 4 working hours
-    moves:
+    transitions:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: examine}
       decline: {title: Từ chối tiếp nhận | Decline, needs: [reason], issues: refusal, to: refused}
   examine:
@@ -58,7 +58,7 @@ states:
     duty: "Thẩm định, dự thảo giấy phép | Examine the dossier, draft the permit"
     within: 5 working days
     forward_to: [department]
-    moves:
+    transitions:
       survey: {title: Kiểm tra thực địa | Survey the site, needs: [survey]}
       request_supplement: {title: Yêu cầu bổ sung | Ask for what is missing, needs: [reason, lacks], issues: supplement_request, to: supplement}
       ask: {title: Hỏi ý kiến | Ask for advice, needs: [question], to: consult}
@@ -70,14 +70,14 @@ states:
     owner: reviewer
     duty: "Xem xét, trình ký | Review, submit for signature"
     within: 1 working day
-    moves:
+    transitions:
       approve: {title: Đồng ý | Approve, to: sign}
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: examine}
   sign:
     owner: signer
     duty: Ký hoặc trả lại | Sign or send back
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: collect}
       redo: {title: Trả lại để sửa | Send back for correction, needs: [reason], sends_back: true, to: examine}
   collect:
@@ -85,7 +85,7 @@ states:
     duty: Trả giấy phép | Hand the permit over
     waits_for: applicant
     within: Chủ đầu tư đến nhận lúc nào cũng được | The owner may collect it at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, issues: result, to: granted}
   consult:
     owner: handler
@@ -94,14 +94,14 @@ states:
     within: 3 working days
     opens:
       advice: {procedure: loose-advice, at: adviser, with: {question: question}}
-    moves:
+    transitions:
       advised: {title: Đã có ý kiến | Advised, after: all children, to: examine}
   supplement:
     owner: one_stop
     duty: Theo dõi việc bổ sung | Follow up what is missing
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       attach: {title: Nộp thêm giấy tờ | Attach papers, by: [applicant, one_stop], needs: ["land_title?", "drawings?", "undertaking?"]}
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["land_title?", "drawings?", "undertaking?"], to: receive}
       lapse: {title: Hết hạn bổ sung | Never supplied, after: expiry, issues: notice, to: lapsed}

@@ -12,7 +12,7 @@ roles:
   land_office: Văn phòng đăng ký đất đai tỉnh | Provincial land office
 data:
   owner_name: {type: string, personal: true, title: Họ tên người sử dụng đất | Name of the land user}
-clocks:
+timers:
   legal:
     title: Thời hạn tách thửa | Time limit for the division
     basis: [Quy trình mẫu]
@@ -26,7 +26,7 @@ states:
     owner: officer@kinh_te
     duty: Lập hồ sơ tách thửa | Prepare the file
     within: 4 working days
-    moves:
+    transitions:
       send: {title: Chuyển Văn phòng đăng ký đất đai | Send to the land office, to: register}
   register:
     at: land_office
@@ -36,7 +36,7 @@ states:
     steps:
       appraise: {owner: officer, within: 12 working hours, duty: Thẩm định bản vẽ | Check the drawing}
       approve: {owner: head, within: 4 working hours, duty: Duyệt bản đồ | Approve the map}
-    moves:
+    transitions:
       registered: {title: Đã chỉnh lý bản đồ | The map is amended, to: payment}
       return_case: {title: Trả hồ sơ | Return the file, needs: [reason], sends_back: true, to: prepare}
   payment:
@@ -44,19 +44,19 @@ states:
     duty: Theo dõi việc nộp lệ phí | Follow up the payment of the fee
     waits_for: applicant
     within: Người sử dụng đất nộp lúc nào cũng được | It may be paid at any time
-    moves:
+    transitions:
       paid: {title: Đã nộp lệ phí | Paid, by: [applicant, one_stop], to: sign}
   sign:
     owner: signer
     duty: Ký Giấy chứng nhận | Sign the certificates
     within: 2 working days
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: collect}
   collect:
     owner: one_stop
     duty: Trả Giấy chứng nhận | Hand the certificates over
     waits_for: applicant
     within: Người sử dụng đất đến nhận lúc nào cũng được | They may be collected at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, to: divided}
   divided: {title: Đã tách thửa | Divided, outcome: done}

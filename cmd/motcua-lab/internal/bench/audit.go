@@ -14,7 +14,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/render"
 	"github.com/motcua/motcua/engine/audit"
-	"github.com/motcua/motcua/engine/audit/seal"
+	"github.com/motcua/motcua/engine/audit/checkpoint"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -23,10 +23,10 @@ type AuditResult struct {
 	Store string `json:"store"`
 	// Audits are of the same ward, at a quarter of its length and at all of it.
 	Audits []AuditRow `json:"audits"`
-	// Sealed is the length of a log to which an hour has added hourOfEntries. SealSeconds is the median
+	// Checkpointed is the length of a log to which an hour has added hourOfEntries. CheckpointSeconds is the median
 	// time in which a new engine then makes its seal, with the proof from the seal before.
-	Sealed      int64   `json:"sealed_entries"`
-	SealSeconds float64 `json:"seal_seconds"`
+	Checkpointed      int64   `json:"checkpointed_entries"`
+	CheckpointSeconds float64 `json:"checkpoint_seconds"`
 }
 
 // AuditRow is the cost of one audit.
@@ -61,12 +61,12 @@ func measureAudit(ctx context.Context, opts Options, db database, steps *progres
 		if err := growWard(ctx, db, entries); err != nil {
 			return result, err
 		}
-		sealed, _, err := takeSeal(ctx, db, seal.Seal{})
+		checkpointed, _, err := takeCheckpoint(ctx, db, checkpoint.Signed{})
 		if err != nil {
 			return result, err
 		}
 
-		row, err := measureOneAudit(ctx, db, opts.Rounds, oneSeal{Seal: sealed, Received: time.Now()})
+		row, err := measureOneAudit(ctx, db, opts.Rounds, oneCheckpoint{Signed: checkpointed, Received: time.Now()})
 		if err != nil {
 			return result, err
 		}
@@ -74,7 +74,7 @@ func measureAudit(ctx context.Context, opts Options, db database, steps *progres
 		steps.step()
 	}
 
-	err = measureSeal(ctx, opts, db, &result)
+	err = measureCheckpoint(ctx, opts, db, &result)
 	steps.step()
 	return result, err
 }
@@ -95,44 +95,46 @@ func growWard(ctx context.Context, p database, entries int) error {
 	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
-// takeSeal seals the ward, and returns the seal and the time that sealing took. It uses a new engine, so that the
+// takeCheckpoint seals the ward, and returns the seal and the time that sealing took. It uses a new engine, so that the
 // caches of an earlier engine cannot shorten that time. Unless last is the zero Seal, it also checks the proof that the
 // new seal extends last.
-func takeSeal(ctx context.Context, db database, last seal.Seal) (seal.Seal, time.Duration, error) {
+func takeCheckpoint(ctx context.Context, db database, last checkpoint.Signed) (checkpoint.Signed, time.Duration, error) {
 	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
 		return last, 0, err
 	}
 	defer st.Close()
 
-	lastSizes := audit.SealSizes{Entries: last.Log.N, Records: last.Register.N}
+	lastSizes := audit.CheckpointSizes{Entries: last.Log.N, Records: last.ConfigLog.N}
 	began := time.Now()
-	doc, err := audit.NewSealer(eng).Seal(ctx, auditedWard, lastSizes)
+	doc, err := audit.NewCheckpointer(eng).Checkpoint(ctx, auditedWard, lastSizes)
 	took := time.Since(began)
 	if err != nil {
 		return last, 0, err
 	}
 
-	next, err := seal.Parse(doc.Signed)
+	next, err := checkpoint.Parse(doc.Signed)
 	if err != nil {
 		return next, took, err
 	}
 	// The ward's first seal has no predecessor to extend.
 	if last.Text != "" {
-		err = next.Extends(last, &seal.Consistency{Log: doc.Proof, Register: doc.RegisterProof})
+		err = next.Extends(last, &checkpoint.Consistency{Log: doc.Proof, ConfigLog: doc.ConfigLogProof})
 	}
 	return next, took, err
 }
 
-// oneSeal is a witness that has a single seal.
-type oneSeal seal.Kept
+// oneCheckpoint is a witness that has a single seal.
+type oneCheckpoint checkpoint.Kept
 
-func (s oneSeal) Districts() ([]string, error)      { return []string{s.District}, nil }
-func (s oneSeal) Seals(string) ([]seal.Kept, error) { return []seal.Kept{seal.Kept(s)}, nil }
+func (s oneCheckpoint) Districts() ([]string, error) { return []string{s.District}, nil }
+func (s oneCheckpoint) Checkpoints(string) ([]checkpoint.Kept, error) {
+	return []checkpoint.Kept{checkpoint.Kept(s)}, nil
+}
 
 // measureOneAudit audits a whole database once in each round, against seals unless they are nil, and returns the
 // medians. Each round first times the floor, which is merely reading and hashing the logs.
-func measureOneAudit(ctx context.Context, db database, rounds int, seals seal.Archive) (row AuditRow, err error) {
+func measureOneAudit(ctx context.Context, db database, rounds int, checkpoints checkpoint.Archive) (row AuditRow, err error) {
 	st, err := db.open(ctx)
 	if err != nil {
 		return row, err
@@ -160,7 +162,7 @@ func measureOneAudit(ctx context.Context, db database, rounds int, seals seal.Ar
 		}
 		floor := float64(row.Entries) / time.Since(began).Seconds()
 
-		rate, cpuPerEntry, err := timeAudit(ctx, st, seals)
+		rate, cpuPerEntry, err := timeAudit(ctx, st, checkpoints)
 		if err != nil {
 			return row, err
 		}
@@ -194,11 +196,11 @@ func hashLog(ctx context.Context, st store.Store, district string) (entries int6
 
 // timeAudit audits a database once. It returns the entries per second, and the microseconds of CPU per entry. A
 // discrepancy is an error.
-func timeAudit(ctx context.Context, st store.Store, seals seal.Archive) (rate, cpu float64, err error) {
+func timeAudit(ctx context.Context, st store.Store, checkpoints checkpoint.Archive) (rate, cpu float64, err error) {
 	began := time.Now()
 	cpuBefore := ownCPU()
 	// The unwrapped store is audited, so that its own checks run too.
-	verdict, err := audit.Replay(ctx, counting(st).Store, audit.Options{Seals: seals})
+	verdict, err := audit.Replay(ctx, counting(st).Store, audit.Options{Checkpoints: checkpoints})
 	took := time.Since(began)
 	if err != nil {
 		return 0, 0, err
@@ -212,20 +214,20 @@ func timeAudit(ctx context.Context, st store.Store, seals seal.Archive) (rate, c
 	return entries / took.Seconds(), float64(cpuUsed.Microseconds()) / entries, nil
 }
 
-// measureSeal lengthens the ward's log to at least opts.Sealed entries, and measures the seal of its last hour.
-func measureSeal(ctx context.Context, opts Options, db database, result *AuditResult) error {
+// measureCheckpoint lengthens the ward's log to at least opts.Sealed entries, and measures the seal of its last hour.
+func measureCheckpoint(ctx context.Context, opts Options, db database, result *AuditResult) error {
 	// A seal and its proof read little more than the last two blocks of the log, of 4,096 entries each. Filler entries
 	// are a few bytes long and would make that look too cheap, so real ones come between the filler and the last hour.
 	// An opts.Audit below 10,000 shortens this tail too, which keeps a small run short.
 	realTail := min(opts.Audit, 10_000)
-	if err := writeFiller(ctx, db, int64(opts.Sealed-realTail-hourOfEntries)); err != nil {
+	if err := writeFiller(ctx, db, int64(opts.Checkpointed-realTail-hourOfEntries)); err != nil {
 		return err
 	}
 	if err := growWard(ctx, db, realTail); err != nil {
 		return err
 	}
 
-	last, _, err := takeSeal(ctx, db, seal.Seal{})
+	last, _, err := takeCheckpoint(ctx, db, checkpoint.Signed{})
 	if err != nil {
 		return err
 	}
@@ -235,14 +237,14 @@ func measureSeal(ctx context.Context, opts Options, db database, result *AuditRe
 
 	var seconds []float64
 	for range opts.Rounds {
-		next, took, err := takeSeal(ctx, db, last)
+		next, took, err := takeCheckpoint(ctx, db, last)
 		if err != nil {
 			return err
 		}
-		result.Sealed = next.Log.N
+		result.Checkpointed = next.Log.N
 		seconds = append(seconds, took.Seconds())
 	}
-	result.SealSeconds = median(seconds)
+	result.CheckpointSeconds = median(seconds)
 	return nil
 }
 
@@ -267,7 +269,7 @@ func writeFiller(ctx context.Context, db database, size int64) error {
 	for position := ward.Log; position < size; {
 		entries := min(10_000, size-position)
 		change := fillerCase(position, entries, ward.Last)
-		change.Register = ward.Register
+		change.ConfigLog = ward.ConfigLog
 		outcomes, err := st.Commit(ctx, []store.Change{change})
 		if err != nil {
 			return err
@@ -317,11 +319,11 @@ func printAudit(p *render.Printer, r *AuditResult) {
 	for _, a := range r.Audits {
 		printAuditRow(p, r.Store, a)
 	}
-	p.Line("%s", p.Say("%s, hourly seal of %d entries, with its proof: %.3f s",
-		r.Store, r.Sealed, r.SealSeconds))
+	p.Line("%s", p.Tr("%s, hourly seal of %d entries, with its proof: %.3f s",
+		r.Store, r.Checkpointed, r.CheckpointSeconds))
 }
 
 func printAuditRow(p *render.Printer, store string, a AuditRow) {
-	p.Line("%s", p.Say("%s, audit of %d entries: %.0f per second, or %.2f of the rate of only reading and hashing them (%.0f); %.0f µs of CPU each; peak memory %s MB",
+	p.Line("%s", p.Tr("%s, audit of %d entries: %.0f per second, or %.2f of the rate of only reading and hashing them (%.0f); %.0f µs of CPU each; peak memory %s MB",
 		store, a.Entries, a.PerSecond, a.Ratio, a.Floor, a.CPU, formatMegabytes(a.Peak)))
 }

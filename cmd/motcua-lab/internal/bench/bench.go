@@ -43,7 +43,7 @@ type Options struct {
 	Pending, Storm int
 	// Audit, if not 0, is the number of entries of a ward that is audited, and Sealed the length at which it is
 	// then sealed; see AuditResult. With Audit, Districts has no default.
-	Audit, Sealed int
+	Audit, Checkpointed int
 	// Subscriber measures a subscription; see SubscriberResult. With Subscriber, Districts has no default.
 	Subscriber bool
 	// Life, if not 0, is the number of weeks for which the sample city is simulated on PostgreSQL; see LifeResult. It
@@ -267,7 +267,7 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 	for round := range opts.Rounds {
 		for i := range contenders {
 			next := contenders[(i+round)%len(contenders)] // the order rotates from round to round
-			if err := next.measureMoves(ctx, db, opts.Time); err != nil {
+			if err := next.measureTransitions(ctx, db, opts.Time); err != nil {
 				return nil, err
 			}
 			// The ceiling writes only to copies of the tables, so its moves leave nothing to summarise.
@@ -289,13 +289,13 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 	return rows, nil
 }
 
-// measureMoves runs the contender for one round, after a warm-up of a quarter of its length.
-func (k *contender) measureMoves(ctx context.Context, db database, length time.Duration) error {
-	moves, err := db.measure(ctx, func() (sample, error) { return k.run(ctx, k.row.Callers, length/4, length) })
+// measureTransitions runs the contender for one round, after a warm-up of a quarter of its length.
+func (k *contender) measureTransitions(ctx context.Context, db database, length time.Duration) error {
+	transitions, err := db.measure(ctx, func() (sample, error) { return k.run(ctx, k.row.Callers, length/4, length) })
 	if err != nil {
 		return fmt.Errorf("%s, %d callers: %w", k.row.Contender, k.row.Callers, err)
 	}
-	k.samples = append(k.samples, moves)
+	k.samples = append(k.samples, transitions)
 	return nil
 }
 

@@ -66,7 +66,7 @@ func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCo
 
 // run measures one round. Its entries have the size that the engine has written since the last round.
 func (c *ceiling) run(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
-	if rows, entry, ok := c.counter.typicalMove(); ok {
+	if rows, entry, ok := c.counter.typicalTransition(); ok {
 		c.rows = rows
 		c.entry = entry
 	}
@@ -100,8 +100,8 @@ func (c *ceiling) moveRandomCase(ctx context.Context, write ceilingWrite) error 
 	return nil
 }
 
-// ceilingMove holds the values that one move writes.
-type ceilingMove struct {
+// ceilingTransition holds the values that one move writes.
+type ceilingTransition struct {
 	row      *store.Row
 	at, wake time.Time
 	position int64
@@ -109,16 +109,16 @@ type ceilingMove struct {
 	hash     [32]byte
 }
 
-func (c *ceiling) nextMove(k *ceilingCase) ceilingMove {
-	move := ceilingMove{
+func (c *ceiling) nextTransition(k *ceilingCase) ceilingTransition {
+	transition := ceilingTransition{
 		row:      &c.rows[(k.seq+1)%2],
 		at:       time.Now().UTC(),
 		position: c.position.Add(1),
 		command:  uuid.Must(uuid.NewV7()),
 	}
-	move.wake = move.at.Add(move.row.Wake.Sub(move.row.At))
-	_, _ = cryptorand.Read(move.hash[:]) // as incompressible as a real hash; Read never fails
-	return move
+	transition.wake = transition.at.Add(transition.row.Wake.Sub(transition.row.At))
+	_, _ = cryptorand.Read(transition.hash[:]) // as incompressible as a real hash; Read never fails
+	return transition
 }
 
 // checkMoved takes the result of a statement and fails unless it changed exactly one row.

@@ -71,7 +71,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 
 func TestWriteCounterAverages(t *testing.T) {
 	var y writeCounter
-	if _, _, ok := y.typicalMove(); ok {
+	if _, _, ok := y.typicalTransition(); ok {
 		t.Error("it knows rows before any were written")
 	}
 	wake := time.Now()
@@ -81,12 +81,12 @@ func TestWriteCounterAverages(t *testing.T) {
 	}
 	batch := []store.Change{change(1, 9000), change(2, 10), change(4, 30)} // an opening does not count
 	y.commit(batch, rowsOf(batch))
-	if _, _, ok := y.typicalMove(); ok {
+	if _, _, ok := y.typicalTransition(); ok {
 		t.Error("it knows both rows of a move after one")
 	}
 	batch = []store.Change{change(3, 50)}
 	y.commit(batch, rowsOf(batch))
-	rows, entry, ok := y.typicalMove()
+	rows, entry, ok := y.typicalTransition()
 	if !ok || rows[0].Seq != 4 || rows[1].Seq != 3 || len(entry.Bytes) != 30 {
 		t.Errorf("%v: rows at %d and %d, entries of %d bytes", ok, rows[0].Seq, rows[1].Seq, len(entry.Bytes))
 	}

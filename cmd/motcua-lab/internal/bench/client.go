@@ -69,8 +69,8 @@ func (w *client) send(ctx context.Context, token, method, path, body string) err
 	return err
 }
 
-// move sends a command over HTTP.
-func (w *client) move(ctx context.Context, k *benchCase, cmd engine.Command) error {
+// transition sends a command over HTTP.
+func (w *client) transition(ctx context.Context, k *benchCase, cmd engine.Command) error {
 	path := "/api/v1/cases/" + k.id + "/commands"
 	return w.sendAs(ctx, k.district, cmd.Actor, http.MethodPost, path, `{"event": "`+cmd.Event+`"}`)
 }

@@ -25,7 +25,7 @@ func (a *average) add(v int) {
 	a.n++
 }
 
-// commit counts a commit, and samples its moves for typicalMove. The ceiling passes no changes.
+// commit counts a commit, and samples its moves for typicalTransition. The ceiling passes no changes.
 func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -36,8 +36,8 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	for i := range changes {
 		change := &changes[i]
 		// Expect is 0 for an opening, and a case without a wake time has no timer left. The ceiling imitates neither.
-		isMoveOfOpenCase := change.Expect != 0 && !change.Row.Wake.IsZero()
-		if !isMoveOfOpenCase {
+		isTransitionOfOpenCase := change.Expect != 0 && !change.Row.Wake.IsZero()
+		if !isTransitionOfOpenCase {
 			continue
 		}
 		latest[change.Row.Seq%2] = change
@@ -57,7 +57,7 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	}
 }
 
-// reset sets the counts of commits and rows to zero. It keeps the samples for typicalMove.
+// reset sets the counts of commits and rows to zero. It keeps the samples for typicalTransition.
 func (t *writeCounter) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -72,9 +72,9 @@ func (t *writeCounter) totals() (commits, rows int64) {
 	return t.commits, t.rows
 }
 
-// typicalMove returns the two rows that a moved case alternates between, and an entry, resized to the average since
+// typicalTransition returns the two rows that a moved case alternates between, and an entry, resized to the average since
 // its last successful call. It returns false until both rows have been seen.
-func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok bool) {
+func (t *writeCounter) typicalTransition() (rows [2]store.Row, entry store.Record, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.moved[0].Seq == 0 || t.moved[1].Seq == 0 {

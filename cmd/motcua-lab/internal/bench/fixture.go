@@ -28,7 +28,7 @@ title: Đo tốc độ | Bench
 legal: {basis: [không có | none]}
 roles: {desk: Một cửa | Desk, checker: Thẩm định | Checker}
 data: {copies: {type: integer, title: Số bản | Copies}}
-clocks:
+timers:
   legal: {title: Hạn | Limit, basis: [không có | none], within: 300 working days, starts: check, paused_in: [supply]}
 open: {title: Nộp | File, by: desk, needs: [copies], issues: receipt, to: check}
 states:
@@ -36,7 +36,7 @@ states:
     owner: checker
     duty: Kiểm tra | Check
     within: 30 working days
-    moves:
+    transitions:
       ask: {title: Hỏi thêm | Ask, by: [checker], when: data.copies > 2 && visits.check < 1000000000, to: supply}
       grant: {title: Đồng ý | Grant, to: done}
   supply:
@@ -44,7 +44,7 @@ states:
     duty: Theo dõi | Follow up
     waits_for: applicant
     within: 60 days
-    moves:
+    transitions:
       give: {title: Bổ sung | Supply, by: [desk], to: check}
   done: {title: Xong | Done, outcome: done}
 `
@@ -144,7 +144,7 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 		return nil, err
 	}
 
-	// The ceiling runs first, and takes its rows and their sizes from earlier moves of the engine; see typicalMove.
+	// The ceiling runs first, and takes its rows and their sizes from earlier moves of the engine; see typicalTransition.
 	// As many moves as there are cases give it a fair sample, and the many callers merely get that done sooner.
 	for moved := 0; moved < len(fix.cases); {
 		load, err := runLoad(ctx, 256, 0, opts.Time, moveRandomCase(ctx, fix.cases, direct(eng)))
@@ -166,7 +166,7 @@ func (c *fixture) writeHistory(ctx context.Context, e *engine.Engine, entries in
 			return err
 		}
 		for range entriesPerPastCase - 2 {
-			if err := k.move(ctx, direct(e)); err != nil {
+			if err := k.transition(ctx, direct(e)); err != nil {
 				return err
 			}
 		}
@@ -256,7 +256,7 @@ func moveRandomCase(ctx context.Context, cases []benchCase, do mover) func(int) 
 			k = &cases[rand.IntN(len(cases))]
 		}
 		defer k.mu.Unlock()
-		return k.move(ctx, do)
+		return k.transition(ctx, do)
 	}
 }
 
@@ -266,8 +266,8 @@ func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
 	return err
 }
 
-// move moves the case to the other of its two states.
-func (k *benchCase) move(ctx context.Context, do mover) error {
+// transition moves the case to the other of its two states.
+func (k *benchCase) transition(ctx context.Context, do mover) error {
 	event, actor := "ask", "binh"
 	if k.isWaiting {
 		event = "give"

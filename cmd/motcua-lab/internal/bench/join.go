@@ -39,7 +39,7 @@ func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.
 		return sample{}, err
 	}
 
-	moveInTx := func(ctx context.Context, k *benchCase, cmd engine.Command) error {
+	transitionInTx := func(ctx context.Context, k *benchCase, cmd engine.Command) error {
 		cmd.InTx = func(ctx context.Context, tx *sql.Tx) error {
 			_, err := tx.ExecContext(ctx, sqlOwnRow, k.id, cmd.Event)
 			return err
@@ -49,7 +49,7 @@ func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.
 
 	// The fixture's engine serves every round, and gets the connections of this one.
 	reconnect(c.store, st)
-	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, moveInTx))
+	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, transitionInTx))
 }
 
 // CheckJoin implements [store.Joiner].

@@ -193,7 +193,7 @@ insert into motcua_ceiling.cases select c.* from motcua.cases c join motcua.dist
 insert into motcua_ceiling.journal select j.* from motcua.journal j join motcua.district d using (district_id) where d.name = any (string_to_array('%[1]s', ','));
 analyze motcua_ceiling.cases; analyze motcua_ceiling.journal;`
 
-const pgMove = `with c as (
+const pgTransition = `with c as (
 		update motcua_ceiling.cases set seq = $4, at = $5, outcome = $6, wake_at = $7
 		where district_id = $1 and case_id = $2 and seq = $3 returning district_id, case_id)
 	insert into motcua_ceiling.journal (district_id, case_id, seq, position, command_id, hash, bytes)
@@ -227,17 +227,17 @@ func connectPostgres(ctx context.Context, db *sql.DB, c *ceiling) (write ceiling
 	if err != nil {
 		return nil, nil, err
 	}
-	stmt, err := conn.PrepareContext(ctx, pgMove)
+	stmt, err := conn.PrepareContext(ctx, pgTransition)
 	if err != nil {
 		return nil, nil, errors.Join(err, conn.Close())
 	}
 
 	write = func(ctx context.Context, k *ceilingCase) error {
-		move := c.nextMove(k)
+		transition := c.nextTransition(k)
 		return checkMoved(stmt.ExecContext(ctx,
 			k.district, k.id, k.seq,
-			k.seq+1, move.at, move.row.Outcome, move.wake,
-			move.position, move.command, move.hash[:], c.entry.Bytes))
+			k.seq+1, transition.at, transition.row.Outcome, transition.wake,
+			transition.position, transition.command, transition.hash[:], c.entry.Bytes))
 	}
 
 	disconnect = func() {

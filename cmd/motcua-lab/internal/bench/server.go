@@ -35,8 +35,8 @@ type ServerResult struct {
 	// Peak is the server's peak memory in bytes, or null if the system does not report it.
 	Peak      *int64    `json:"peak_bytes"`
 	Latencies []Latency `json:"answers"`
-	// Moves compares moves over HTTP with those through the library, for each number of callers.
-	Moves []MoveRatio `json:"moves"`
+	// Transitions compares moves over HTTP with those through the library, for each number of callers.
+	Transitions []TransitionRatio `json:"transitions"`
 }
 
 // Latency is the speed of one query, over HTTP or through the library.
@@ -114,7 +114,7 @@ func measureServer(ctx context.Context, opts Options, db database, steps *progre
 		}
 	}
 
-	if err := result.compareMoves(ctx, opts, fix, web, steps); err != nil {
+	if err := result.compareTransitions(ctx, opts, fix, web, steps); err != nil {
 		return ServerResult{}, fmt.Errorf("move: %w", err)
 	}
 	result.Peak = peakMemory(server.Process.Pid)
@@ -257,26 +257,26 @@ func pastSummary(n int, edition int64) store.Summary {
 	kind := n % 37 // selects the procedure; a prime, so that it varies independently of lateness and findings
 
 	summary := store.Summary{
-		Case:        uuid.UUID{6: 0x70, 8: 0x80},
-		Seq:         int64(n%12) + 3,
-		Edition:     edition,
-		Procedure:   "bench",
-		State:       "done",
-		Outcome:     "done",
-		Opened:      opened,
-		Changed:     ended,
-		Received:    opened,
-		Settled:     ended,
-		SettledLate: n%9 == 0,
-		Found:       []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
-		Month:       ended.Format("2006-01"),
-		CountsIn:    totalDay(ended).String(),
+		Case:         uuid.UUID{6: 0x70, 8: 0x80},
+		Seq:          int64(n%12) + 3,
+		Edition:      edition,
+		Procedure:    "bench",
+		State:        "done",
+		Outcome:      "done",
+		Opened:       opened,
+		Changed:      ended,
+		Received:     opened,
+		Resolved:     ended,
+		ResolvedLate: n%9 == 0,
+		Found:        []string{"", "", "", "", "idle", "idle overdue", "ping-pong"}[n%7],
+		Month:        ended.Format("2006-01"),
+		CountsIn:     totalDay(ended).String(),
 	}
 	// Kind 0 keeps the procedure that the districts really run. The other names exist only in summaries.
 	if kind > 0 {
 		summary.Procedure = fmt.Sprint("bench-", kind)
 	}
-	summary.Figures = pastFigures(totalDay(opened), totalDay(ended), summary.SettledLate)
+	summary.Figures = pastFigures(totalDay(opened), totalDay(ended), summary.ResolvedLate)
 	binary.BigEndian.PutUint64(summary.Case[8:], uint64(n)|1<<63)
 	return summary
 }
@@ -296,7 +296,7 @@ func pastFigures(received, ended calendar.Date, isLate bool) store.Figures {
 		const whole = 1_000_000 // fractions are counted in millionths
 		ofCase.Over = whole
 		ofStep.Over = whole
-		ofStep.Excess = 3600
+		ofStep.Overrun = 3600
 		ofDays = store.Figure{Step: "promise:late", Party: fmt.Sprintf("%d 0 %d 0 0", received, ended)}
 	}
 

@@ -87,7 +87,7 @@ func TestServed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s.Summaries != 1712 || s.Cases != 512 || s.FirstAnswer <= 0 || *s.Peak <= 0 ||
-		len(s.Latencies) != queryCount+9 || len(s.Moves) != 1 || min(s.Moves[0].Ratio, s.Moves[0].Ceiling) <= 0 {
+		len(s.Latencies) != queryCount+9 || len(s.Transitions) != 1 || min(s.Transitions[0].Ratio, s.Transitions[0].Ceiling) <= 0 {
 		t.Errorf("measureServer = %+v; want 1712 summaries, 512 cases, %d latencies, one row of moves and positive measurements", s, queryCount+9)
 	}
 	for _, a := range s.Latencies {

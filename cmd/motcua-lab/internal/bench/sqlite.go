@@ -185,7 +185,7 @@ func (w *sqliteWriter) createStatements(ctx context.Context) ([]string, error) {
 func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	move := w.ceiling.nextMove(k)
+	transition := w.ceiling.nextTransition(k)
 
 	tx, err := w.db.BeginTx(ctx, nil)
 	if err != nil {
@@ -194,12 +194,12 @@ func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
 	defer func() { _ = tx.Rollback() }() // does nothing after a commit
 
 	err = checkMoved(tx.StmtContext(ctx, w.update).ExecContext(ctx, k.district, k.id[:], k.seq, k.seq+1,
-		move.at.UnixMicro(), move.wake.UnixMicro(), move.row.Outcome))
+		transition.at.UnixMicro(), transition.wake.UnixMicro(), transition.row.Outcome))
 	if err != nil {
 		return err
 	}
 	_, err = tx.StmtContext(ctx, w.insert).ExecContext(ctx, k.district, k.id[:], k.seq+1,
-		move.position, move.command[:], move.hash[:], w.ceiling.entry.Bytes)
+		transition.position, transition.command[:], transition.hash[:], w.ceiling.entry.Bytes)
 	if err != nil {
 		return err
 	}

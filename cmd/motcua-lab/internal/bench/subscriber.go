@@ -146,7 +146,7 @@ func advanceOwnCase(ctx context.Context, eng *engine.Engine, callers int) func(c
 		case entriesPerPastCase - 1:
 			return own.do(ctx, direct(eng), "grant", "binh")
 		}
-		return own.move(ctx, direct(eng))
+		return own.transition(ctx, direct(eng))
 	}
 }
 
@@ -189,9 +189,9 @@ func printSubscribers(p *render.Printer, all []SubscriberResult) {
 	if len(all) == 0 {
 		return
 	}
-	p.Line("\n%s", p.Say("Moves per second without and with a subscriber, and the time from a command to its handler"))
+	p.Line("\n%s", p.Tr("Moves per second without and with a subscriber, and the time from a command to its handler"))
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Say("\tcallers\twithout\twith\tratio\tp50 ms\tp99 ms\t"))
+	fmt.Fprintln(w, p.Tr("\tcallers\twithout\twith\tratio\tp50 ms\tp99 ms\t"))
 	for _, r := range all {
 		fmt.Fprintf(w, "%s\t%d\t%.0f\t%.0f\t%.2f\t%.1f\t%.1f\t\n", r.Store, r.Callers, r.Without, r.With, r.Ratio, r.P50, r.P99)
 	}

@@ -13,7 +13,7 @@ import (
 func (r *Report) Text(lang i18n.Lang) string {
 	out := render.NewPrinter(lang)
 	m := &r.Machine
-	fmt.Fprintf(out, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, out.Say("cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
+	fmt.Fprintf(out, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, out.Tr("cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
 
 	printRows(out, r.Rows)
 	for i := range r.Timers {
@@ -44,7 +44,7 @@ func printRows(p *render.Printer, rows []Row) {
 	if len(rows) == 0 {
 		return
 	}
-	fmt.Fprintln(p, p.Say("Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
+	fmt.Fprintln(p, p.Tr("Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
 
 	for len(rows) > 0 {
 		end := 1
@@ -58,11 +58,11 @@ func printRows(p *render.Printer, rows []Row) {
 
 // printTable prints rows that have the same store and number of districts.
 func printTable(p *render.Printer, rows []Row) {
-	names := map[string]string{"ceiling": p.Say("ceiling"), "engine": p.Say("engine"), "in-tx": p.Say("with InTx")}
+	names := map[string]string{"ceiling": p.Tr("ceiling"), "engine": p.Tr("engine"), "in-tx": p.Tr("with InTx")}
 
-	fmt.Fprintf(p, "\n%s\n", p.Say("%s, %d districts", rows[0].Store, rows[0].Districts))
+	fmt.Fprintf(p, "\n%s\n", p.Tr("%s, %d districts", rows[0].Store, rows[0].Districts))
 	table := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(table, p.Say("\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
+	fmt.Fprintln(table, p.Tr("\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tHOT\tsummary: WAL\tCPU µs\tp50 ms\tp99 ms\t"))
 	for _, row := range rows {
 		fmt.Fprintf(table, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
 			names[row.Contender], row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest, row.PerSecond,
@@ -74,40 +74,40 @@ func printTable(p *render.Printer, rows []Row) {
 
 // printTimers prints the speed of the timers that fell due at once, and that of empty sweeps.
 func printTimers(p *render.Printer, t *TimerResult) {
-	fmt.Fprint(p, p.Say("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
+	fmt.Fprint(p, p.Tr("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
 		t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond))
-	fmt.Fprint(p, p.Say("Empty sweep: %.2f ms before, %.2f ms after", t.EmptyBefore, t.EmptyAfter))
+	fmt.Fprint(p, p.Tr("Empty sweep: %.2f ms before, %.2f ms after", t.EmptyBefore, t.EmptyAfter))
 	if t.EmptyHeld != nil {
-		fmt.Fprint(p, p.Say(", %.2f ms while a report holds an old snapshot", *t.EmptyHeld))
+		fmt.Fprint(p, p.Tr(", %.2f ms while a report holds an old snapshot", *t.EmptyHeld))
 	}
-	fmt.Fprint(p, p.Say("; full round of the engine: %.2f ms.\n", t.Round))
+	fmt.Fprint(p, p.Tr("; full round of the engine: %.2f ms.\n", t.Round))
 }
 
 // printServed prints the server's start, its latencies, and the ratios of moves over HTTP to those through the library.
 func printServed(p *render.Printer, s *ServerResult) {
-	fmt.Fprint(p, p.Say("\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s",
+	fmt.Fprint(p, p.Tr("\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s",
 		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer))
 	if s.Peak != nil {
-		fmt.Fprint(p, p.Say("; peak memory %d MB", *s.Peak/1_000_000))
+		fmt.Fprint(p, p.Tr("; peak memory %d MB", *s.Peak/1_000_000))
 	}
 	p.WriteString("\n")
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Say("\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
+	fmt.Fprintln(w, p.Tr("\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
 	for _, x := range s.Latencies {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Question, x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
 	}
 	w.Flush()
-	for _, m := range s.Moves {
-		fmt.Fprint(p, p.Say("moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n",
+	for _, m := range s.Transitions {
+		fmt.Fprint(p, p.Tr("moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n",
 			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling))
 	}
 }
 
 // printCountry prints the times of a clerk's first requests.
 func printCountry(p *render.Printer, c *CountryResult) {
-	fmt.Fprint(p, p.Say("\n%s, motcua serve, just started: %d wards\n", c.Store, c.Wards))
+	fmt.Fprint(p, p.Tr("\n%s, motcua serve, just started: %d wards\n", c.Store, c.Wards))
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, p.Say("\tfirst ms\tagain ms\tpeak memory MB\t"))
+	fmt.Fprintln(w, p.Tr("\tfirst ms\tagain ms\tpeak memory MB\t"))
 	for _, x := range c.Requests {
 		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%s\t\n", x.Path, x.First, x.Again, formatMegabytes(x.Peak))
 	}

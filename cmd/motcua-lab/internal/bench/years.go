@@ -195,7 +195,7 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		return err
 	}
 
-	agenda := map[int][]plannedMove{} // by the number of days before lastDay
+	agenda := map[int][]plannedTransition{} // by the number of days before lastDay
 	for ago := days - 1; ago >= 0; ago-- {
 		if err := w.runDay(ctx, eng, ago, casesPerYear, agenda); err != nil {
 			return err
@@ -219,13 +219,13 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 // runDay does the work of the day that is ago days before lastDay: the planned moves, the new cases, and then the
 // engine's background work.
 func (w *ward) runDay(
-	ctx context.Context, eng *engine.Engine, ago, casesPerYear int, agenda map[int][]plannedMove,
+	ctx context.Context, eng *engine.Engine, ago, casesPerYear int, agenda map[int][]plannedTransition,
 ) error {
 	if err := eng.Advance(ctx, lastDay.AddDate(0, 0, -ago)); err != nil {
 		return err
 	}
-	for _, move := range agenda[ago] {
-		if err := move.of.do(ctx, direct(eng), move.event, move.officer); err != nil {
+	for _, transition := range agenda[ago] {
+		if err := transition.of.do(ctx, direct(eng), transition.event, transition.officer); err != nil {
 			return err
 		}
 	}
@@ -240,7 +240,7 @@ func (w *ward) runDay(
 	return eng.RunOnce(ctx)
 }
 
-type plannedMove struct {
+type plannedTransition struct {
 	of             *benchCase
 	event, officer string
 }
@@ -248,7 +248,7 @@ type plannedMove struct {
 // receive opens the nth case and plans its moves. One case in five needs a supplement. One in twenty is granted only
 // after twelve days, which is late unless holidays intervene. A move that is planned for after lastDay is never made,
 // so the newest cases stay open.
-func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedMove) error {
+func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedTransition) error {
 	application := opening("bench")
 	application.Input["name"] = applicantName(n)
 	opened, err := eng.Operator().InDistrict("ward").OpenCase(ctx, application)
@@ -260,7 +260,7 @@ func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agen
 
 	received := &benchCase{district: "ward", id: opened.Case}
 	plan := func(daysLater int, event, officer string) {
-		agenda[ago-daysLater] = append(agenda[ago-daysLater], plannedMove{received, event, officer})
+		agenda[ago-daysLater] = append(agenda[ago-daysLater], plannedTransition{received, event, officer})
 	}
 	if needsSupplement := n%5 == 1; needsSupplement {
 		plan(1, "ask", "binh")
@@ -289,14 +289,14 @@ func applicantName(n int) string {
 
 func printYears(p *render.Printer, y *YearsResult) {
 	p.WriteString("\n")
-	p.Line("%s", p.Say("One ward with %d and with %d cases. The ceiling of each ratio is %.1f.", y.Short.Cases, y.Long.Cases, yearsCeiling))
+	p.Line("%s", p.Tr("One ward with %d and with %d cases. The ceiling of each ratio is %.1f.", y.Short.Cases, y.Long.Cases, yearsCeiling))
 	table := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	for _, r := range y.Requests {
-		first := p.Say("at first %.0f and %.0f ms", r.FirstShort, r.FirstLong)
+		first := p.Tr("at first %.0f and %.0f ms", r.FirstShort, r.FirstLong)
 		fmt.Fprintf(table, "%s\t%.1f ms\t%.1f ms\t%.2f\t  %s\n", r.Question, r.Short, r.Long, r.Ratio, first)
 	}
 	table.Flush()
 	if y.Short.Peak != nil && y.Long.Peak != nil {
-		p.Line("%s", p.Say("The servers' peak memory: %d and %d MB.", *y.Short.Peak>>20, *y.Long.Peak>>20))
+		p.Line("%s", p.Tr("The servers' peak memory: %d and %d MB.", *y.Short.Peak>>20, *y.Long.Peak>>20))
 	}
 }

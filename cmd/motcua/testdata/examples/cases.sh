@@ -17,7 +17,7 @@ documents:
 data:
   requester: {type: string, personal: true, title: Người nộp | Applicant}
   applicant: {type: string, personal: true, title: Chủ cây | Owner of the tree}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế], within: 5 working days, paused_in: [supplement]}
 open: {title: Nộp | File, by: [one_stop], needs: [requester, applicant, declaration, "card?"], to: arrived}
 everywhere:
@@ -27,14 +27,14 @@ states:
     owner: one_stop
     duty: Tiếp nhận | Receive it
     within: 4 working hours
-    moves:
+    transitions:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: check}
   check:
     owner: officer
     duty: Kiểm tra | Check it
     within: 2 working days
     forward_to: [planner]
-    moves:
+    transitions:
       inspect: {title: Xem cây | Inspect the tree, needs: [reason], at_most: 1, extends: {legal: 10 working days}}
       ask: {title: Yêu cầu bổ sung | Ask, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       grant: {title: Cho phép | Grant, issues: result, to: granted}
@@ -43,7 +43,7 @@ states:
     duty: Chờ bổ sung | Wait for the papers
     waits_for: applicant
     within: 10 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["drawings?"], to: check}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
   granted: {title: Được phép | Granted, outcome: done}
@@ -82,7 +82,7 @@ save accepted
 motcua case options 0001 --as minh
 motcua case show 0001
 motcua case show 0001 --entry 1
-motcua case due 0001 --clock legal
+motcua case due 0001 --timer legal
 motcua case document 0001 declaration --out declaration.pdf
 motcua case document 0001 card.2 --out back.jpg
 motcua case slip 0001
@@ -168,17 +168,17 @@ motcua case migrate tree-felling --from 1 --to 2 --apply --reason "the limit was
 # Seals and proofs.
 restore accepted
 motcua case do 0001 withdraw --as diep
-motcua audit seal
-motcua audit witness --seals seals --once --db motcua.db
+motcua audit checkpoint
+motcua audit witness --checkpoints checkpoints --once --db motcua.db
 motcua audit replay
 motcua audit replay --case 0001
-motcua audit prove 0001 --seals seals
+motcua audit prove 0001 --checkpoints checkpoints
 restore accepted
 motcua case do 0001 note --as nga --reason "Seen"
-motcua audit witness --seals seals --once
+motcua audit witness --checkpoints checkpoints --once
 motcua audit prove 0001 --value applicant --value reason --out proof.json
 motcua audit verify proof.json
-motcua audit verify proof.json --seals seals
+motcua audit verify proof.json --checkpoints checkpoints
 motcua backup audit.db --for-audit
 motcua audit replay --db audit.db
-motcua audit replay --db audit.db --seals seals
+motcua audit replay --db audit.db --checkpoints checkpoints

@@ -8,10 +8,10 @@ export MOTCUA_DB=city.db
 motcua case list --overdue
 motcua case list --search "nguyen van a"
 motcua case list --missed-in 2026-W50
-motcua case list --excess-in 2026-11 --charged ho-tich
+motcua case list --overrun-in 2026-11 --charged ho-tich
 motcua case list --open --unit ho-tich --order due --limit 20
-motcua audit seal >seal.txt
-motcua case list --sample 20 --seed "lottery 03/12: 48213" --seal seal.txt
+motcua audit checkpoint >checkpoint.txt
+motcua case list --sample 20 --seed "lottery 03/12: 48213" --checkpoint checkpoint.txt
 motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx
 motcua report findings --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv
 motcua report findings --not-mine kinh-te

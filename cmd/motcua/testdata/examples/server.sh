@@ -10,7 +10,7 @@ await() {
   done
 }
 answers() { curl -fs -o /dev/null http://localhost:8080/api/v1/openapi.json; }
-has_seal() { [ -n "$(find seals -type f)" ]; }
+has_checkpoint() { [ -n "$(find checkpoints -type f)" ]; }
 
 # stop JOB ends a job, and returns its status.
 stop() {
@@ -28,9 +28,9 @@ stop $!
 motcua serve &
 server=$!
 await answers
-mkdir seals
-motcua audit witness --seals seals --from http://localhost:8080 &
-await has_seal
+mkdir checkpoints
+motcua audit witness --checkpoints checkpoints --from http://localhost:8080 &
+await has_checkpoint
 stop $!
 stop $server
 

@@ -13,8 +13,8 @@ motcua report overview --period 2026-W50
 motcua report procedure certified-copy
 motcua report procedure certified-copy --period 2026-W50 --json
 
-motcua audit seal --district phuong-hoan-kiem > today.txt
-motcua audit witness --seals seals today.txt
+motcua audit checkpoint --district phuong-hoan-kiem > today.txt
+motcua audit witness --checkpoints checkpoints today.txt
 motcua audit export --out city.xes.gz
 motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json
 

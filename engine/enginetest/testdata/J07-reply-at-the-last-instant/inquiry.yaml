@@ -11,7 +11,7 @@ states:
     owner: asked
     duty: Trả lời | Answer
     within: 3 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, issues: result, to: answered}
       silence: {title: Không trả lời | No answer, after: expiry, to: silent}
   answered: {title: Đã trả lời | Answered, outcome: done}

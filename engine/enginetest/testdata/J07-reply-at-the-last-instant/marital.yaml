@@ -6,7 +6,7 @@ legal: {basis: [Mẫu]}
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   other_commune: Xã khác | Another commune
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 3 working days, paused_in: [ask]}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: work}
 states:
@@ -14,7 +14,7 @@ states:
     owner: one_stop
     duty: Kiểm tra và cấp giấy | Check and issue
     within: 3 working days
-    moves:
+    transitions:
       write: {title: Gửi xác minh | Ask the other commune, at_most: 1, to: ask}
       issue: {title: Cấp giấy | Issue, issues: result, to: done}
   ask:
@@ -24,6 +24,6 @@ states:
     within: 5 working days
     opens:
       b: {procedure: inquiry, at: other_commune}
-    moves:
+    transitions:
       back: {title: Hết chờ | Back, after: all children, to: work}
   done: {title: Xong | Done, outcome: done}

@@ -8,7 +8,7 @@ roles:
   specialist: Chuyên viên | Specialist
 documents:
   drawings: Bản vẽ | Drawings
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 7 working days, starts: [check], stops: [supplement]}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: check}
 states:
@@ -16,7 +16,7 @@ states:
     owner: specialist
     duty: Thẩm định | Examine
     within: 7 working days
-    moves:
+    transitions:
       request_supplement: {title: Yêu cầu bổ sung | Request supplement, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       grant: {title: Cấp phép | Grant, issues: result, to: done}
   supplement:
@@ -24,7 +24,7 @@ states:
     duty: Theo dõi bổ sung | Follow up the supplement
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: [drawings], to: check}
       lapse: {title: Hết hạn | Lapsed, after: expiry, to: lapsed}
   done: {title: Đã cấp | Granted, outcome: done}

@@ -12,13 +12,13 @@ states:
     duty: Theo dõi niêm yết | Watch the posting
     waits_for: date
     within: 15 days
-    moves:
+    transitions:
       object: {title: Phản đối | Object, by: [applicant, office], needs: [reason]}
       posted: {title: Hết niêm yết | Posting ends, after: expiry, to: close}
   close:
     owner: office
     duty: Kết thúc niêm yết | Close the posting
     within: 8 working hours
-    moves:
+    transitions:
       end: {title: Kết thúc | Close, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -6,7 +6,7 @@ legal: {basis: [Mẫu]}
 roles:
   office: Văn phòng | Office
   assignee: Đơn vị được giao | Assigned unit
-clocks:
+timers:
   task: {title: Thời hạn nhiệm vụ | Time limit of the task, basis: [Mẫu], within: 10 working days, starts: [receive]}
 open: {title: Ghi nhận | Record, by: office, to: route}
 states:
@@ -14,25 +14,25 @@ states:
     owner: office
     duty: Giao việc cho một đơn vị | Assign the task
     within: 2 working hours
-    moves:
+    transitions:
       place: {title: Giao | Assign, to: receive}
   receive:
     owner: assignee
     duty: Nhận hoặc trả lại | Take or return
     within: 2 working days
-    moves:
+    transitions:
       take: {title: Nhận | Take, to: work}
       not_ours: {title: Không thuộc phạm vi | Not ours, needs: [reason], choose: [{when: count.not_ours < 2, sends_back: true, to: route}, {to: rule}]}
   work:
     owner: assignee
     duty: Làm và báo cáo | Do and report
     within: 5 working days
-    moves:
+    transitions:
       report: {title: Báo cáo | Report, issues: result, to: done}
   rule:
     owner: office
     duty: Chỉ định đơn vị chủ trì bằng văn bản | Name the lead unit in writing
     within: 1 working day
-    moves:
+    transitions:
       name_lead: {title: Chỉ định | Name the lead, needs: [reason], to: work}
   done: {title: Xong | Done, outcome: done}

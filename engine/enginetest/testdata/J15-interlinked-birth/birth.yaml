@@ -11,6 +11,6 @@ states:
     owner: civil
     duty: Đăng ký khai sinh | Register the birth
     within: same day cut-off 15:00
-    moves:
+    transitions:
       register: {title: Đăng ký | Register, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

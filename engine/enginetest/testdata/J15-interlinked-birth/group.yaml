@@ -8,7 +8,7 @@ roles:
   registrar: Hộ tịch | Registrar
   police: Công an | Police
   insurer: Bảo hiểm | Insurer
-clocks:
+timers:
   legal: {title: Thời hạn chung | Common time limit, basis: [Mẫu], within: 3 working days cut-off 15:00}
 open: {title: Tiếp nhận | Receive, by: [applicant, one_stop], issues: receipt, to: birth}
 states:
@@ -19,7 +19,7 @@ states:
     within: 1 working day
     opens:
       birth: {procedure: birth, at: registrar}
-    moves:
+    transitions:
       registered: {title: Đã khai sinh | Registered, after: all children, to: others}
   others:
     owner: one_stop
@@ -29,6 +29,6 @@ states:
     opens:
       residence: {procedure: step, at: police}
       card: {procedure: step, at: insurer}
-    moves:
+    transitions:
       all: {title: Đủ kết quả | All in, after: all children, to: done}
   done: {title: Xong | Done, outcome: done}

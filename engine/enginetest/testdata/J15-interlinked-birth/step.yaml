@@ -11,6 +11,6 @@ states:
     owner: agency
     duty: Giải quyết | Settle
     within: 2 working days
-    moves:
+    transitions:
       settle: {title: Giải quyết | Settle, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -6,7 +6,7 @@ legal: {basis: [Mẫu]}
 roles:
   office: Uỷ ban nhân dân | People's Committee
   panel: Hội đồng phúc tra | Review panel
-clocks:
+timers:
   legal: {title: Thời hạn chung | Time limit, basis: [Mẫu], within: 25 working days, paused_in: [objection]}
   issuing: {title: Thời hạn niêm yết và cấp | Time limit to post and issue, basis: [Mẫu], within: 5 working days, starts: [post], paused_in: [objection]}
 open: {title: Tiếp nhận | Receive, by: office, issues: receipt, to: council}
@@ -15,13 +15,13 @@ states:
     owner: office
     duty: Họp hội đồng | Hold the council
     within: 20 working days
-    moves:
+    transitions:
       minutes: {title: Có biên bản | Minutes made, to: post}
   post:
     owner: office
     duty: Niêm yết và cấp giấy | Post and issue
     within: 5 working days
-    moves:
+    transitions:
       object: {title: Có phản đối | Objection, by: [applicant, office], needs: [reason], at_most: 1, to: objection}
       issue: {title: Cấp giấy | Issue, issues: result, to: done}
   objection:
@@ -31,6 +31,6 @@ states:
     within: 6 working days
     opens:
       objection: {procedure: objection, at: panel}
-    moves:
+    transitions:
       answered: {title: Đã trả lời | Answered, after: all children, to: post}
   done: {title: Xong | Done, outcome: done}

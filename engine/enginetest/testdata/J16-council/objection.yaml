@@ -11,6 +11,6 @@ states:
     owner: reviewer
     duty: Trả lời phản đối | Answer the objection
     within: 5 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -12,7 +12,7 @@ states:
     duty: Chờ chỉnh sửa | Wait for the revision
     waits_for: applicant
     within: 12 months
-    moves:
+    transitions:
       revised: {title: Đã chỉnh sửa | Revised, by: applicant, to: done}
       lapse: {title: Quá hạn | Lapsed, after: expiry, to: lapsed}
   done: {title: Xong | Done, outcome: done}

@@ -8,7 +8,7 @@ roles:
   leader: Lãnh đạo | Leader
 data:
   promised: {type: date, title: Ngày hẹn lại | Promised date}
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 20 working days}
 open: {title: Tiếp nhận | Receive, by: office, issues: receipt, to: examine}
 everywhere:
@@ -18,13 +18,13 @@ states:
     owner: office
     duty: Thẩm định | Examine
     within: 12 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit, to: sign}
   sign:
     owner: leader
     duty: Ký | Sign
     within: 8 working days
-    moves:
+    transitions:
       apologise: {title: Xin lỗi và hẹn lại | Apologise, by: [leader, office], needs: [reason, promised], at_most: 1, issues: apology}
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -10,6 +10,6 @@ states:
     owner: desk
     duty: Giải quyết | Settle
     within: 8 working hours
-    moves:
+    transitions:
       settle: {title: Xong | Settle, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -9,7 +9,7 @@ roles:
 documents:
   plan: Bản vẽ | Plan
   title_deed: Giấy chứng nhận quyền sử dụng đất | Title deed
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 5 working days, paused_in: [supplement]}
 open: {title: Nộp | File, by: [applicant, one_stop], to: examine}
 states:
@@ -17,7 +17,7 @@ states:
     owner: office
     duty: Thẩm định | Examine
     within: 5 working days
-    moves:
+    transitions:
       ask: {title: Yêu cầu bổ sung | Ask for papers, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       grant: {title: Cấp phép | Grant, issues: result, to: done}
   supplement:
@@ -25,7 +25,7 @@ states:
     duty: Theo dõi bổ sung | Follow up the papers
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       attach: {title: Gửi thêm giấy tờ | Attach papers, by: [applicant, one_stop], needs: ["plan?", "title_deed?"]}
       go_on: {title: Chuyển thẩm định tiếp | Send on to be examined, by: one_stop, to: examine}
       lapse: {title: Hết hạn bổ sung | Lapse, after: expiry, to: lapsed}

@@ -10,6 +10,6 @@ states:
     owner: office
     duty: Giải quyết | Settle
     within: 10 working days
-    moves:
+    transitions:
       settle: {title: Xong | Settle, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -13,13 +13,13 @@ states:
     owner: office
     duty: Giải quyết | Settle
     within: 10 working days
-    moves:
+    transitions:
       send_back: {title: Trả một cửa | Send back, needs: reason, sends_back: true, to: check}
       settle: {title: Xong | Settle, to: done}
   check:
     owner: desk
     duty: Kiểm tra lại | Check again
     within: 2 working days
-    moves:
+    transitions:
       pass_on: {title: Chuyển phòng | Pass on, to: work}
   done: {title: Xong | Done, outcome: done}

@@ -16,12 +16,12 @@ states:
     within: 5 working days
     opens:
       opinion: {procedure: opinion, at: police}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: sign}
   sign:
     owner: chair
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, to: done}
   done: {title: Xong | Done, outcome: done}

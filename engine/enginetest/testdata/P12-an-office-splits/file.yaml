@@ -4,7 +4,7 @@ version: 1
 title: Hồ sơ | A dossier
 legal: {basis: [Mẫu]}
 roles: {office: Phòng | Office}
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 10 working days}
 open: {title: Nhận | Receive, by: office, to: work}
 states:
@@ -12,6 +12,6 @@ states:
     owner: office
     duty: Giải quyết | Settle
     within: 5 working days
-    moves:
+    transitions:
       settle: {title: Xong | Settle, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -12,12 +12,12 @@ states:
     owner: desk
     duty: Kiểm tra | Check
     within: 2 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit, to: sign}
   sign:
     owner: chair
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: done}
   done: {title: Xong | Done, outcome: done}

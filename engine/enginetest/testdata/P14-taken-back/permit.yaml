@@ -8,7 +8,7 @@ roles:
   office: Phòng chuyên môn | Office
 documents:
   plan: Bản vẽ | Plan
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 5 working days, paused_in: [supplement]}
 open: {title: Nộp | File, by: [applicant, one_stop], to: sort}
 states:
@@ -16,7 +16,7 @@ states:
     owner: one_stop
     duty: Phân loại | Sort
     within: 4 working hours
-    moves:
+    transitions:
       to_office: {title: Chuyển phòng chuyên môn | Pass to the office, to: examine}
       ask: {title: Yêu cầu bổ sung | Ask for papers, needs: [reason, lacks], issues: supplement_request, to: supplement}
   supplement:
@@ -24,14 +24,14 @@ states:
     duty: Theo dõi bổ sung | Follow up the papers
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       go_on: {title: Nhận giấy tờ bổ sung | Take the papers, by: [applicant, one_stop], needs: [plan], to: sort}
       lapse: {title: Hết hạn bổ sung | Lapse, after: expiry, to: lapsed}
   examine:
     owner: office
     duty: Thẩm định | Examine
     within: 2 working days
-    moves:
+    transitions:
       not_ours: {title: Không thuộc phòng | Not ours, needs: reason, sends_back: true, to: sort}
       grant: {title: Cấp phép | Grant, issues: result, to: done}
   done: {title: Đã cấp | Granted, outcome: done}

@@ -11,7 +11,7 @@ states:
     owner: asked
     duty: Trả lời | Answer
     within: 3 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, issues: result, to: answered}
       recall: {title: Thu hồi | Recall, by: parent, to: recalled}
   answered: {title: Đã trả lời | Answered, outcome: done}

@@ -12,7 +12,7 @@ states:
     owner: expert
     duty: Trả lời | Answer
     within: 3 working days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, needs: ["width?"], to: agreed}
       object: {title: Không đồng ý | Object, to: objected}
       visit: {title: Đi kiểm tra | Visit the site, to: visiting}
@@ -22,7 +22,7 @@ states:
     owner: expert
     duty: Kiểm tra thực địa | Inspect the site
     within: 10 working days
-    moves:
+    transitions:
       agree: {needs: ["width?"], to: agreed}
       object: {to: objected}
   agreed: {title: Đồng ý | Agreed, outcome: done}

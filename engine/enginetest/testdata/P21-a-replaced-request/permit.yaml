@@ -12,7 +12,7 @@ states:
     owner: office
     duty: Xem xét | Examine
     within: 10 working days
-    moves:
+    transitions:
       consult: {title: Lấy ý kiến | Consult, to: wait}
   wait:
     owner: office
@@ -22,14 +22,14 @@ states:
     opens:
       fire: {procedure: view, at: fire, when: visits.wait == 1}
       roads: {procedure: view, at: roads, returns: {width: width}}
-    moves:
+    transitions:
       answered: {title: Đủ ý kiến | All have answered, after: all children, to: decide}
       go_on: {title: Không chờ nữa | Stop waiting, to: decide}
   decide:
     owner: office
     duty: Quyết định | Decide
     within: 10 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, when: "!('refused' in outcomes)", to: granted}
       refuse: {title: Từ chối | Refuse, to: refused}
       again: {title: Làm lại | Rework, needs: reason, sends_back: true, to: work}

@@ -10,6 +10,6 @@ states:
     owner: officer
     duty: Trả lời | Answer
     within: 3 working days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, to: agreed}
   agreed: {title: Đồng ý | Agreed, outcome: done}

@@ -5,7 +5,7 @@ title: Mở lại | Reopening
 legal: {basis: [Mẫu]}
 roles:
   desk: Bộ phận | Desk
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Mẫu], within: same day}
 open: {title: Tiếp nhận | Receive, by: desk, to: work}
 states:
@@ -13,6 +13,6 @@ states:
     owner: desk
     duty: Giải quyết | Settle
     within: same day
-    moves:
+    transitions:
       settle: {title: Giải quyết | Settle, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -13,7 +13,7 @@ states:
     owner: desk
     duty: Giải quyết | Settle
     within: 3 working days
-    moves:
+    transitions:
       suspend: {title: Tạm đình chỉ | Suspend, needs: [reason, until], suspends: until until, issues: notice}
       settle: {title: Giải quyết | Settle, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -13,14 +13,14 @@ states:
     duty: Soạn | Draft
     within: 4 working hours
     warn_at: [50%]
-    moves:
+    transitions:
       submit: {title: Trình | Submit, to: check}
   check:
     owner: b
     duty: Kiểm tra | Check
     within: 4 working hours
     warn_at: [50%]
-    moves:
+    transitions:
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, at_most: 2, to: draft}
       approve: {title: Đồng ý | Approve, to: done}
   done: {title: Xong | Done, outcome: done}

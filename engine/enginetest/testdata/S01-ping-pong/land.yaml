@@ -8,7 +8,7 @@ roles:
   branch: Chi nhánh Văn phòng đăng ký đất đai | Land registration branch
 documents:
   confirmation: Văn bản xác nhận | Confirmation
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 20 working days}
 open: {title: Tiếp nhận | Receive, by: ward, issues: receipt, to: confirm}
 states:
@@ -16,13 +16,13 @@ states:
     owner: ward
     duty: Xác nhận nguồn gốc đất | Confirm the origin of the land
     within: 5 working days
-    moves:
+    transitions:
       send: {title: Chuyển đăng ký | Send for registration, needs: ["confirmation?"], to: register}
   register:
     owner: branch
     duty: Đăng ký, trình ký | Register, submit for signature
     within: 10 working days
-    moves:
+    transitions:
       return: {title: Trả lại phường | Return to the ward, needs: [reason], sends_back: true, to: confirm}
       register: {title: Đã đăng ký | Registered, issues: result, to: done}
   done: {title: Đã cấp | Issued, outcome: done}

@@ -9,7 +9,7 @@ roles:
 documents:
   plan: Sơ đồ | Plan
   contract: Hợp đồng | Contract
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 10 working days, starts: [check], stops: [supplement]}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: check}
 states:
@@ -17,7 +17,7 @@ states:
     owner: specialist
     duty: Thẩm định | Examine
     within: 10 working days
-    moves:
+    transitions:
       request_supplement: {title: Yêu cầu bổ sung | Request supplement, needs: [reason, lacks], issues: supplement_request, to: supplement}
       grant: {title: Cấp | Grant, issues: result, to: done}
   supplement:
@@ -25,7 +25,7 @@ states:
     duty: Theo dõi bổ sung | Follow up the supplement
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: ["plan?", "contract?"], to: check}
       lapse: {title: Hết hạn | Lapsed, after: expiry, to: lapsed}
   done: {title: Đã cấp | Granted, outcome: done}

@@ -9,7 +9,7 @@ roles:
 documents:
   position: Ý kiến của xã | The commune's position
   reply: Văn bản trả lời | Answer
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 40 working days}
 open: {title: Tiếp nhận | Receive, by: commune, issues: receipt, to: decide}
 states:
@@ -18,6 +18,6 @@ states:
     duty: Quyết định | Decide
     within: 40 working days
     forward_to: [department]
-    moves:
+    transitions:
       decide: {title: Quyết định | Decide, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -8,7 +8,7 @@ roles:
 documents:
   application: Đơn | Application
   alley_line: {title: Chỉ giới hẻm | Line of the alley, result_of: alley}
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 15 working days, paused_in: supplement}
 open: {title: Nộp | File, by: applicant, needs: application, issues: receipt, to: check}
 states:
@@ -16,7 +16,7 @@ states:
     owner: planner
     duty: Kiểm tra hồ sơ | Check the dossier
     within: 3 working days
-    moves:
+    transitions:
       accept: {title: Nhận đủ hồ sơ | Take the whole dossier, needs: alley_line, to: decide}
       request_supplement: {title: Yêu cầu bổ sung | Request supplement, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       refuse: {title: Từ chối | Refuse, needs: reason, issues: refusal, to: refused}
@@ -25,14 +25,14 @@ states:
     duty: Theo dõi việc bổ sung | Follow up the supplement
     waits_for: applicant
     within: 90 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: applicant, needs: alley_line, to: decide}
       lapse: {title: Hết hạn bổ sung | Lapse, after: expiry, to: lapsed}
   decide:
     owner: planner
     duty: Quyết định | Decide
     within: 10 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: done}
   done: {title: Đã cấp | Granted, outcome: done}
   refused: {title: Từ chối | Refused, outcome: refused}

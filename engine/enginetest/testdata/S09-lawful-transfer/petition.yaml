@@ -6,7 +6,7 @@ legal: {basis: [Mẫu]}
 roles:
   reception: Tiếp công dân | Reception
   competent: Cơ quan có thẩm quyền | Competent body
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 30 days}
 open: {title: Tiếp nhận | Receive, by: [reception, applicant], issues: receipt, to: sort}
 states:
@@ -15,6 +15,6 @@ states:
     duty: Phân loại, giải quyết | Sort, settle
     within: 3 working days
     forward_to: [competent]
-    moves:
+    transitions:
       settle: {title: Giải quyết | Settle, by: [reception, competent], issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

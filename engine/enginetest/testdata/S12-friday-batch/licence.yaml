@@ -8,7 +8,7 @@ roles:
   leader: Lãnh đạo | Leader
 documents:
   draft: Dự thảo | Draft
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 6 working days}
 open: {title: Tiếp nhận | Receive, by: specialist, issues: receipt, to: draft}
 states:
@@ -16,12 +16,12 @@ states:
     owner: specialist
     duty: Dự thảo | Draft
     within: 4 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit for signature, needs: [draft], to: sign}
   sign:
     owner: leader
     duty: Ký | Sign
     within: 2 working days
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -8,7 +8,7 @@ roles:
 documents:
   question: Văn bản lấy ý kiến | Letter with the question
   opinion: Văn bản trả lời | Opinion
-clocks:
+timers:
   answer: {title: Thời hạn trả lời | Time limit to answer, basis: [Mẫu], within: 5 working days}
 open: {title: Hỏi | Ask, by: parent, needs: [question], to: asked}
 states:
@@ -16,6 +16,6 @@ states:
     owner: consulted
     duty: Trả lời | Answer
     within: 5 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, needs: [opinion], to: answered}
   answered: {title: Đã trả lời | Answered, outcome: done}

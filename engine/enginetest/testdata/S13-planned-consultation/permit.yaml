@@ -10,7 +10,7 @@ roles:
   traffic: Giao thông | Traffic
 documents:
   question: Văn bản lấy ý kiến | Letter with the question
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 20 working days}
 open: {title: Tiếp nhận | Receive, by: lead, needs: [question], issues: receipt, to: consult}
 states:
@@ -23,12 +23,12 @@ states:
       police: {procedure: opinion, at: police, with: {question: question}}
       health: {procedure: opinion, at: health, with: {question: question}}
       traffic: {procedure: opinion, at: traffic, with: {question: question}}
-    moves:
+    transitions:
       answered: {title: Đủ ý kiến | All have answered, after: all children, to: decide}
   decide:
     owner: lead
     duty: Quyết định | Decide
     within: 5 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: done}
   done: {title: Đã cấp | Granted, outcome: done}

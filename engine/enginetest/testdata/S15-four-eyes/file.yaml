@@ -8,7 +8,7 @@ roles:
   leader: Lãnh đạo | Leader
 documents:
   draft: Dự thảo | Draft
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 15 working days}
 open: {title: Tiếp nhận | Receive, by: specialist, issues: receipt, to: draft}
 states:
@@ -16,13 +16,13 @@ states:
     owner: specialist
     duty: Dự thảo | Draft
     within: 5 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit for signature, needs: [draft], to: sign}
   sign:
     owner: leader
     duty: Ký hoặc trả lại | Sign or send back
     within: 2 working days
-    moves:
+    transitions:
       send_back: {title: Trả lại để sửa | Send back, needs: [reason], sends_back: true, to: draft}
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -6,7 +6,7 @@ legal: {basis: [Mẫu]}
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   specialist: Chuyên viên | Specialist
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 10 working days}
 open: {title: Tiếp nhận | Receive, by: [one_stop, applicant], issues: receipt, to: check}
 everywhere:
@@ -16,7 +16,7 @@ states:
     owner: specialist
     duty: Thẩm định | Examine
     within: 10 working days
-    moves:
+    transitions:
       grant: {title: Cấp | Grant, issues: result, to: done}
   done: {title: Đã cấp | Granted, outcome: done}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}

@@ -6,7 +6,7 @@ legal: {basis: [Mẫu]}
 roles:
   specialist: Chuyên viên | Specialist
   leader: Lãnh đạo | Leader
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 15 working days}
 open: {title: Tiếp nhận | Receive, by: specialist, issues: receipt, to: examine}
 states:
@@ -14,12 +14,12 @@ states:
     owner: specialist
     duty: Thẩm định | Examine
     within: 10 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit for signature, to: sign}
   sign:
     owner: leader
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

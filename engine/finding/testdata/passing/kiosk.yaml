@@ -7,7 +7,7 @@ legal: {basis: [Bylaw 9]}
 roles: {clerk: Clerk, examiner: Examiner, signer: Signer, survey: Survey office, police: Police}
 documents: {plan: Plan, draft: Draft}
 data: {width: {type: string, title: Width}}
-clocks: {decision: {title: Time to decide, within: 30 working days, basis: [Bylaw 9], paused_in: [papers]}}
+timers: {decision: {title: Time to decide, within: 30 working days, basis: [Bylaw 9], paused_in: [papers]}}
 open: {title: Receive, by: clerk, needs: [plan, "width?"], to: examine}
 everywhere:
   withdraw: {title: Withdraw, by: [applicant, clerk], to: withdrawn}
@@ -16,7 +16,7 @@ states:
     owner: examiner
     duty: Examine
     within: 48 working hours
-    moves:
+    transitions:
       submit: {title: Submit, needs: ["draft?", "width?"], to: sign}
       mark: {title: Mark the plan, needs: [plan]}
       refer: {title: Have it measured, to: measure}
@@ -28,7 +28,7 @@ states:
     at: survey
     duty: Measure
     within: 48 working hours
-    moves:
+    transitions:
       measured: {title: Measured, to: sign}
       back: {title: Send back, needs: [reason], sends_back: true, to: examine}
   opinion:
@@ -37,18 +37,18 @@ states:
     waits_for: child
     within: 48 working hours
     opens: {safety: {at: police, within: 48 working hours}}
-    moves: {answered: {title: Answered, after: all children, to: examine}}
+    transitions: {answered: {title: Answered, after: all children, to: examine}}
   papers:
     owner: clerk
     duty: Wait for papers
     waits_for: applicant
     within: 30 days
-    moves: {supplied: {title: Supplied, by: [applicant, clerk], needs: ["plan?"], to: examine}}
+    transitions: {supplied: {title: Supplied, by: [applicant, clerk], needs: ["plan?"], to: examine}}
   sign:
     owner: signer
     duty: Sign
     within: 8 working hours
-    moves:
+    transitions:
       sign: {title: Sign, issues: result, to: granted}
       back: {needs: [reason], sends_back: true, to: examine}
   granted: {title: Granted, outcome: done}

@@ -5,7 +5,7 @@ version: 1
 title: Bản sao chứng thực | Certified copy
 legal: {basis: [Quy chế]}
 roles: {desk: Một cửa | Desk, expert: Chuyên viên | Expert}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế], within: same day cut-off 15:00}
 open: {title: Tiếp nhận | Receive, by: desk, to: compare}
 everywhere:
@@ -17,7 +17,7 @@ states:
     owner: expert
     duty: Đối chiếu | Compare
     within: 4 working hours
-    moves:
+    transitions:
       certify: {title: Chứng thực | Certify, to: done}
   done: {title: Đã chứng thực | Certified, outcome: done}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}

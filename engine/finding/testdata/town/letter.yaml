@@ -5,7 +5,7 @@ version: 1
 title: Giấy xác nhận | Letter of confirmation
 legal: {basis: [Quy chế]}
 roles: {desk: Một cửa | Desk, expert: Chuyên viên | Expert}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Quy chế], within: 3 working days}
 open: {title: Nộp | Apply, by: [applicant, desk], to: write}
 states:
@@ -13,6 +13,6 @@ states:
     owner: expert
     duty: Viết giấy xác nhận | Write it
     within: 3 working days
-    moves:
+    transitions:
       issue: {title: Cấp | Issue, to: done}
   done: {title: Đã cấp | Issued, outcome: done}

@@ -8,10 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/match"
-	"github.com/motcua/motcua/engine/internal/register"
 )
 
 // Checker checks the rights of one call. A missing right is an ErrDenied.
@@ -21,8 +21,8 @@ type Checker struct {
 	// actor is the officer for whom the operator acts, or "". Confidential cases are hidden as from them.
 	actor string
 
-	posts     map[string]post                 // by district
-	provinces map[string][]*register.Metadata // by district; see OthersInProvince
+	posts     map[string]post                  // by district
+	provinces map[string][]*configlog.Metadata // by district; see OthersInProvince
 }
 
 // FindOfficer returns the id of the officer of a district whom somebody has named. Looking a name up checks rights
@@ -314,7 +314,7 @@ func (c *Checker) severalDistrictsError(ctx context.Context, all []string) error
 // AuthorIn returns the caller as the register of a district names them.
 func (c *Checker) AuthorIn(ctx context.Context, district string) (string, error) {
 	if c.IsOperator {
-		return register.CommandLine, nil
+		return configlog.CommandLine, nil
 	}
 
 	who := c.Who

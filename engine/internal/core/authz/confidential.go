@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/scheduler"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -21,7 +22,7 @@ import (
 // ActAs makes the operator meet confidential cases as the officer whom they name would. The name is an id or a
 // display name, or "district:id" for an officer of another district.
 func (c *Checker) ActAs(actor string) {
-	if c.IsOperator && actor != casefile.Applicant && actor != casefile.Program {
+	if c.IsOperator && actor != journal.Applicant && actor != journal.Program {
 		c.actor = actor
 	}
 }
@@ -238,8 +239,8 @@ func (c *Checker) SearchPastHidden(
 	}
 }
 
-// WithoutHiddenMoves is WithoutHidden for the cases that a change of a district affects.
-func (c *Checker) WithoutHiddenMoves(
+// WithoutHiddenTransitions is WithoutHidden for the cases that a change of a district affects.
+func (c *Checker) WithoutHiddenTransitions(
 	ctx context.Context, moved []scheduler.Adjustment,
 ) ([]scheduler.Adjustment, error) {
 	keyOf := func(a *scheduler.Adjustment) store.Key { return record.CaseKey(a.District, a.Case) }

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/errmap"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
@@ -29,7 +29,7 @@ var opsForReceivingDesks = []auth.Operation{auth.OpCaseShow, auth.OpCasePersonal
 
 // LineageInProvince returns the register of a district's lineage. It returns nil if the district is unknown, names no
 // province, or has left the database.
-func (c *Checker) LineageInProvince(ctx context.Context, district string) (*register.State, error) {
+func (c *Checker) LineageInProvince(ctx context.Context, district string) (*configlog.State, error) {
 	lineage, org, err := c.Today.Districts.LineageOf(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
 		return nil, nil
@@ -41,7 +41,7 @@ func (c *Checker) LineageInProvince(ctx context.Context, district string) (*regi
 		return nil, nil
 	}
 
-	reg, err := c.Today.Districts.Register(ctx, lineage)
+	reg, err := c.Today.Districts.ConfigLog(ctx, lineage)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (c *Checker) LineageInProvince(ctx context.Context, district string) (*regi
 }
 
 // ReceiverFor returns the register of home's lineage if its desk receives for a district, and otherwise nil.
-func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*register.State, error) {
+func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*configlog.State, error) {
 	ours, err := c.LineageInProvince(ctx, home)
 	if err != nil {
 		return nil, err
@@ -159,7 +159,7 @@ func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Ke
 
 // OthersInProvince returns the lineages for which the desk of home receives, as far as they answer. It reads no other
 // lineage unless that of home names a province.
-func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*register.Metadata, error) {
+func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*configlog.Metadata, error) {
 	if others, isKnown := c.provinces[home]; isKnown {
 		return others, nil
 	}
@@ -178,12 +178,12 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*registe
 	}
 	province := ours.Timeline.Latest().Province()
 	// As in ReceiverFor, a desk receives neither for its own lineage nor for one that has left the database.
-	others := slices.DeleteFunc(all, func(meta *register.Metadata) bool {
+	others := slices.DeleteFunc(all, func(meta *configlog.Metadata) bool {
 		return meta.Province != province || meta.District == ours.District || meta.HasLeft
 	})
 
 	if c.provinces == nil {
-		c.provinces = map[string][]*register.Metadata{}
+		c.provinces = map[string][]*configlog.Metadata{}
 	}
 	c.provinces[home] = others
 	return others, nil

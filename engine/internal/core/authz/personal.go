@@ -9,6 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/record"
 	"github.com/motcua/motcua/engine/procedure"
@@ -17,7 +18,7 @@ import (
 // MayRead reports whether the caller may read the personal values, reasons and attachments of a case.
 func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
 	access, err := c.Access(ctx, m, f)
-	return access > casefile.NoAccess, err
+	return access > decider.NoAccess, err
 }
 
 // Access returns why the caller may read the personal values of a case, or NoAccess. Those whose right reaches the
@@ -25,40 +26,40 @@ func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile
 // The operator counts as a member even of a confidential case, unless acting for an officer.
 func (c *Checker) Access(
 	ctx context.Context, machine *procedure.Machine, file *casefile.Case,
-) (casefile.Access, error) {
+) (decider.Access, error) {
 	// A receiving desk comes first, because it needs no post in the case's district.
 	tookIn, err := c.TookIn(ctx, machine, file)
 	if err != nil {
-		return casefile.NoAccess, err
+		return decider.NoAccess, err
 	}
 	if tookIn {
-		return casefile.MemberAccess, nil
+		return decider.MemberAccess, nil
 	}
 
 	reach, err := c.Reach(ctx, auth.OpCasePersonal, file.District)
 	if err != nil {
-		return casefile.NoAccess, err
+		return decider.NoAccess, err
 	}
 	switch {
 	case reach == auth.ReachNothing:
-		return casefile.NoAccess, nil
+		return decider.NoAccess, nil
 	case c.Who.IsOutsider(): // a service without an officer, so there is no membership of a unit to go by
 		return c.outsidersAccess(ctx, machine, file)
 	case c.actor != "" && machine.Confidential: // ActAs limits the operator in confidential cases, not in the others
 		return c.accessOf(ctx, machine, file, c.actorIn(ctx, file.District))
 	case c.IsOperator:
-		return casefile.MemberAccess, nil
+		return decider.MemberAccess, nil
 	case reach >= auth.ReachDistrict && !machine.Confidential:
-		return casefile.MemberAccess, nil
+		return decider.MemberAccess, nil
 	}
 
 	// What remains is decided by the officer's id, which in another district may be somebody else's.
 	belongs, err := c.BelongsTo(ctx, file.District)
 	if err != nil {
-		return casefile.NoAccess, err
+		return decider.NoAccess, err
 	}
 	if !belongs {
-		return casefile.NoAccess, nil
+		return decider.NoAccess, nil
 	}
 	return c.accessOf(ctx, machine, file, c.Who.Officer)
 }
@@ -67,30 +68,30 @@ func (c *Checker) Access(
 // is today, so that a move which was taken back opens nothing.
 func (c *Checker) accessOf(
 	ctx context.Context, m *procedure.Machine, file *casefile.Case, officer string,
-) (casefile.Access, error) {
+) (decider.Access, error) {
 	today := c.Today
 	if c.IsPast {
 		current, err := today.LoadCase(ctx, record.CaseKey(file.District, file.ID))
 		if errors.Is(err, errs.ErrNotFound) { // a child whose opening is not yet written has no state to judge by
-			return casefile.NoAccess, nil
+			return decider.NoAccess, nil
 		}
 		if err != nil {
-			return casefile.NoAccess, err
+			return decider.NoAccess, err
 		}
 		file = current.Case
 	}
 
-	reg, err := today.Districts.Register(ctx, file.District)
+	reg, err := today.Districts.ConfigLog(ctx, file.District)
 	if err != nil {
-		return casefile.NoAccess, err
+		return decider.NoAccess, err
 	}
 	now, err := c.now(ctx)
 	if err != nil {
-		return casefile.NoAccess, err
+		return decider.NoAccess, err
 	}
 
 	// Another node's clock may be ahead. A case is not judged by an organisation older than its latest entry.
-	return casefile.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
+	return decider.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
 }
 
 // now returns the present time. A query about the present has read it already, and a virtual clock would cost it a
@@ -105,21 +106,21 @@ func (c *Checker) now(ctx context.Context) (time.Time, error) {
 // outsidersAccess is Access for a service that acts for no officer.
 func (c *Checker) outsidersAccess(
 	ctx context.Context, m *procedure.Machine, file *casefile.Case,
-) (casefile.Access, error) {
+) (decider.Access, error) {
 	// A worker reads personal values only while the case waits at one of its tasks. A payment is no such task: its
 	// program only confirms an amount, for which it needs no officer's note and none of the applicant's documents.
 	if !c.Who.HasTask(file.Task(m)) || m.State(file.State).IsPayment() {
-		return casefile.NoAccess, nil
+		return decider.NoAccess, nil
 	}
 
 	isServed, err := c.isServed(ctx, m, file)
 	if err != nil {
-		return casefile.NoAccess, err
+		return decider.NoAccess, err
 	}
 	if !isServed {
-		return casefile.NoAccess, nil
+		return decider.NoAccess, nil
 	}
-	return casefile.MemberAccess, nil
+	return decider.MemberAccess, nil
 }
 
 // HandsOutReceipt reports whether the caller may get the code on a case's receipt. The code lets anybody act as the
@@ -170,12 +171,12 @@ func receiptRoles(machine *procedure.Machine) []string {
 func issuersOf(machine *procedure.Machine, document procedure.IssuedDocument) (roles []string) {
 	issuesIt := func(branch procedure.Branch) bool { return slices.Contains(branch.Issues, document) }
 	for _, state := range machine.States {
-		for _, move := range state.Moves {
-			if !slices.Contains(move.Issues, document) && !slices.ContainsFunc(move.Branches, issuesIt) {
+		for _, transition := range state.Transitions {
+			if !slices.Contains(transition.Issues, document) && !slices.ContainsFunc(transition.Branches, issuesIt) {
 				continue
 			}
-			roles = append(roles, move.By...)
-			if slices.Contains(move.By, procedure.ByHolder) {
+			roles = append(roles, transition.By...)
+			if slices.Contains(transition.By, procedure.ByAssignee) {
 				roles = append(roles, state.Owner)
 			}
 		}

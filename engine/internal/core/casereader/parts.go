@@ -108,7 +108,7 @@ type Descendant struct {
 // GivesResult reports whether the descendant has a result for the applicant, who gets it once the whole case is ready.
 // The result of one in which the applicant has no move is for its parent's office.
 func (d Descendant) GivesResult() bool {
-	return d.IsCurrent && d.HasMoveForApplicant() && d.HasResult()
+	return d.IsCurrent && d.HasTransitionForApplicant() && d.HasResult()
 }
 
 // Descendants reads the descendants of a case that its applicant may learn of, without their personal values. Unlike

@@ -5,11 +5,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -24,7 +25,7 @@ func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	if err != nil {
 		return err
 	}
-	if access == casefile.NoAccess {
+	if access == decider.NoAccess {
 		return nil
 	}
 
@@ -112,7 +113,7 @@ func (r *Reader) RequirePrivate(ctx context.Context, c *presenter.Case) error {
 
 // logPersonalRead logs that the caller is given the personal values of a case. A read with LeaderAccess rests on rank
 // alone, and is marked.
-func (r *Reader) logPersonalRead(ctx context.Context, district, id string, access casefile.Access) {
+func (r *Reader) logPersonalRead(ctx context.Context, district, id string, access decider.Access) {
 	if r.Config.AccessLog == nil {
 		return
 	}
@@ -123,12 +124,12 @@ func (r *Reader) logPersonalRead(ctx context.Context, district, id string, acces
 		who = "operator"
 	}
 	if r.Applicant.IsSet() { // the operator only acts for them, and who they are is personal
-		who = casefile.Applicant
+		who = journal.Applicant
 		channel = r.Applicant.Channel()
 	}
 
 	attrs := []any{"who", who, "channel", string(channel), "case", id, "personal", true, "district", district}
-	if access == casefile.LeaderAccess {
+	if access == decider.LeaderAccess {
 		attrs = append(attrs, "leader", true)
 	}
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/account"
+	"github.com/motcua/motcua/engine/internal/attribution"
 	"github.com/motcua/motcua/engine/internal/core/authz"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
@@ -67,9 +67,9 @@ func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case
 	return cases, nil
 }
 
-// CasesForAccounts is [Reader.Cases] for a caller who needs only the accounts. It leaves out whether a voided case has
+// CasesForBreakdowns is [Reader.Cases] for a caller who needs only the accounts. It leaves out whether a voided case has
 // been replaced, which would take a read for each such case.
-func (r *Reader) CasesForAccounts(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
+func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
 	if err := r.ProjectCases(ctx, page...); err != nil {
 		return nil, err
 	}
@@ -110,7 +110,7 @@ func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presente
 		Machine:  stored.Machine,
 		Number:   stored.Number,
 		Head:     stored.Head,
-		Base:     stored.Base,
+		ETag:     stored.ETag,
 		Now:      r.At,
 	}
 	return described, err
@@ -136,7 +136,7 @@ func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) 
 	c.Entries = journal.Entries
 	c.File = journal.Case
 	c.Head = journal.Head
-	c.Base = journal.Base
+	c.ETag = journal.ETag
 	if err := r.hideOriginals(ctx, c); err != nil {
 		return err
 	}
@@ -182,7 +182,7 @@ func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) 
 		return err
 	}
 
-	c.Replacement, err = r.Node.Cases.ReplacementOf(ctx, c.Register, c.File)
+	c.Replacement, err = r.Node.Cases.ReplacementOf(ctx, c.ConfigLog, c.File)
 	if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing
 		return errmap.Wrap(err)
 	}
@@ -201,7 +201,7 @@ func (r *Reader) addHistory(ctx context.Context, c *presenter.Case) (err error) 
 	}
 
 	until := calendar.Later(r.At, c.File.At)
-	c.History, err = history.Of(c.Register, c.Machine, c.Entries, until, c.Former...)
+	c.History, err = history.Of(c.ConfigLog, c.Machine, c.Entries, until, c.Former...)
 	return errmap.Wrap(err)
 }
 
@@ -212,13 +212,13 @@ func (r *Reader) AddOthers(ctx context.Context, c *presenter.Case) error {
 	if takenInBy, _ := c.File.TakenInBy(); c.Receiver != nil {
 		c.Others[takenInBy] = c.Receiver
 	}
-	return r.addAskedDistricts(ctx, c, c.Account().Requests)
+	return r.addAskedDistricts(ctx, c, c.Breakdown().Requests)
 }
 
 // addAskedDistricts adds the other districts to which some requests went, and those that were asked in turn.
-func (r *Reader) addAskedDistricts(ctx context.Context, c *presenter.Case, requests []*account.Request) (err error) {
+func (r *Reader) addAskedDistricts(ctx context.Context, c *presenter.Case, requests []*attribution.Request) (err error) {
 	for _, request := range requests {
-		if !r.Answers(ctx, request.District) || request.Account == nil {
+		if !r.Answers(ctx, request.District) || request.Breakdown == nil {
 			continue
 		}
 
@@ -228,7 +228,7 @@ func (r *Reader) addAskedDistricts(ctx context.Context, c *presenter.Case, reque
 				return err
 			}
 		}
-		if err := r.addAskedDistricts(ctx, c, request.Account.Requests); err != nil {
+		if err := r.addAskedDistricts(ctx, c, request.Breakdown.Requests); err != nil {
 			return err
 		}
 	}

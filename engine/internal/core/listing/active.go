@@ -112,7 +112,7 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 			selected = append(selected, items[i].Key())
 		}
 	}
-	cases, err := l.read.CasesForAccounts(ctx, selected)
+	cases, err := l.read.CasesForBreakdowns(ctx, selected)
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 		// A voided case can count only if it was already late, and then not if its replacement counts in its place.
 		// Looking for the replacement takes a read, so it is done only for a case that would count otherwise.
 		if c.File.Voided && c.IsCounted() {
-			c.Replacement, err = l.Node.Cases.ReplacementOf(ctx, c.Register, c.File)
+			c.Replacement, err = l.Node.Cases.ReplacementOf(ctx, c.ConfigLog, c.File)
 			if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing
 				return errmap.Wrap(err)
 			}
@@ -156,7 +156,7 @@ func (l *Lister) OpenSince(ctx context.Context, district string, now time.Time) 
 	}
 
 	since := now
-	note := func(receipt time.Time) { since = calendar.Sooner(since, receipt) }
+	note := func(receipt time.Time) { since = calendar.Earliest(since, receipt) }
 	for _, log := range logs {
 		if err := l.eachOpenReceipt(ctx, log, note); err != nil {
 			return time.Time{}, err

@@ -39,10 +39,10 @@ type builder struct {
 	passers      []string          // the lineage for which ReportFilter.PassedIn counts, or nil for the total
 	loaded       []Item
 	streams      []*summaryStream
-	outline      *view.Outline // if set, a work list fills it instead of adding streams
+	worklist     *view.Worklist // if set, a work list fills it instead of adding streams
 
 	// These are the parsed fields of the query.
-	onTimeIn, missedIn, excessIn, passedIn                  period
+	onTimeIn, missedIn, overrunIn, passedIn                 period
 	receivedIn, pendingAfter, measuredIn, workedIn, foundIn period
 }
 

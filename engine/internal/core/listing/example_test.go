@@ -36,7 +36,7 @@ func Example() {
 		log.Fatal(err)
 	}
 	for _, item := range page {
-		fmt.Println(item.View.Application.Key, item.View.Holder.Unit)
+		fmt.Println(item.View.Application.Key, item.View.Assignee.Unit)
 	}
 	// Output: PP-1 desk
 }

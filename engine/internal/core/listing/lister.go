@@ -140,10 +140,10 @@ func (l *Lister) countStored(ctx context.Context, logs []string) (map[string][]s
 
 	hasLateCase := func(group store.Count) bool { return group.Late > 0 }
 	for _, log := range logs {
-		if !slices.ContainsFunc(counts[log], hasLateCase) || !l.Node.Registers.HasLeft(ctx, log) {
+		if !slices.ContainsFunc(counts[log], hasLateCase) || !l.Node.ConfigLogs.HasLeft(ctx, log) {
 			continue
 		}
-		state, err := l.Node.Registers.Get(ctx, log)
+		state, err := l.Node.ConfigLogs.Get(ctx, log)
 		if err != nil {
 			return nil, err
 		}

@@ -89,7 +89,7 @@ func (b *builder) loadBatch(ctx context.Context, batch []Item) error {
 
 // loadJournals loads together the journals and the relatives that matchesHistory would read for each case of a batch.
 func (b *builder) loadJournals(ctx context.Context, batch []Item) error {
-	if !b.query.Report.FollowUp && !needsJournal(b.query) && !b.query.Report.Circulating {
+	if !b.query.Report.FollowUp && !needsJournal(b.query) && !b.query.Report.Looping {
 		return nil
 	}
 

@@ -150,7 +150,7 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 		return "", officerErr
 	}
 
-	if query.Report.ExcessIn == "" { // only a unit has counts of cases
+	if query.Report.OverrunIn == "" { // only a unit has counts of cases
 		return "", errs.New(errs.ErrInvalid, "a filter lacks the period that it narrows")
 	}
 
@@ -221,8 +221,8 @@ func needsOfficer(q *view.Query) bool {
 	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Report.Sample != nil
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
 	namesOffices := q.Unit != "" || q.Report.Charged != "" || q.Report.TakenInBy != ""
-	asksForFindings := q.Report.Circulating || q.Report.FollowUp || q.Report.FoundIn != "" || needsAccount(q)
-	asksForExtras := q.Applicants || q.Details || q.Data || q.Report.FirstPromise != ""
+	asksForFindings := q.Report.Looping || q.Report.FollowUp || q.Report.FoundIn != "" || needsBreakdown(q)
+	asksForExtras := q.Applicants || q.Details || q.Data || q.Report.OriginalDue != ""
 
 	namesStaff := namesPeople || namesOffices
 	return picksCases || namesStaff || asksForFindings || asksForExtras
@@ -308,8 +308,8 @@ func checkFilters(q *view.Query) error {
 			WithHint("choose done, refused, withdrawn, lapsed, transferred or cancelled")
 	}
 
-	if !q.Report.FirstPromise.Valid() {
-		return errs.New(errs.ErrInvalid, "a first promise cannot be «%s»", string(q.Report.FirstPromise)).
+	if !q.Report.OriginalDue.Valid() {
+		return errs.New(errs.ErrInvalid, "a first promise cannot be «%s»", string(q.Report.OriginalDue)).
 			WithHint("choose kept, confirmed, unconfirmed, late or pending")
 	}
 

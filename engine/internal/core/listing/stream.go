@@ -110,10 +110,10 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 
 	// These filters match only open cases, so they need not read the ended ones.
 	asksForOpen := query.Open || query.Report.Pending || query.Suspended
-	asksForUnfinishedWork := query.Report.FollowUp || query.Report.Circulating || query.Task != ""
+	asksForUnfinishedWork := query.Report.FollowUp || query.Report.Looping || query.Task != ""
 	asksForLate := query.ResultOverdue || query.Report.StepLate
 	asksForWait := query.Report.OtherWaits || asksForAwaitedBody(query)
-	asksForPending := query.Report.FirstPromise == casefile.FirstPromisePending
+	asksForPending := query.Report.OriginalDue == casefile.OriginalDuePending
 	if asksForOpen || asksForPending || asksForLate || asksForWait || asksForUnfinishedWork {
 		filter.Status = store.Open
 	} else if query.Ended {
@@ -130,7 +130,7 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	}
 	// Each of these periods rules out some cases by their dates, if the query names it. The other periods can rule out
 	// only ended cases; see separateEnded.
-	for _, p := range []period{b.onTimeIn, b.missedIn, b.excessIn} {
+	for _, p := range []period{b.onTimeIn, b.missedIn, b.overrunIn} {
 		p.narrow(&filter)
 	}
 
@@ -152,7 +152,7 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 	// Neither query finds all of them. The first also finds a case that has missed only the district's own target,
 	// which makes nobody late. The second also finds a late case that is suspended, and so has no due date.
 	pastDue := stream.SummaryQuery
-	pastDue.Due.Until = calendar.Sooner(pastDue.Due.Until, b.At)
+	pastDue.Due.Until = calendar.Earliest(pastDue.Due.Until, b.At)
 	late := stream.SummaryQuery
 	late.Late = b.At
 

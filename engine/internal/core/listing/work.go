@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
@@ -53,8 +53,8 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 	if err := b.collectByID(ctx, district, slices.Collect(maps.Keys(upFront))); err != nil {
 		return err
 	}
-	if b.outline != nil {
-		err := b.outlineLog(ctx, described, work, upFront)
+	if b.worklist != nil {
+		err := b.worklistLog(ctx, described, work, upFront)
 		b.keepLoadedWork(work, district)
 		return err
 	}
@@ -76,9 +76,9 @@ func (b *builder) keepLoadedWork(work *workload, district string) {
 	for _, item := range b.loaded {
 		own := item.Case
 		item.View.Confirms = work.confirms(own)
-		lacksReader := deref(item.View.Holder).LacksReader
+		lacksReader := deref(item.View.Assignee).LacksReader
 		work.admits[own.File.ID] = lacksReader &&
-			casefile.MayAdmit(own.Machine, own.Register.Timeline, own.File, b.query.Mine, b.At)
+			decider.MayAdmit(own.Machine, own.ConfigLog.Timeline, own.File, b.query.Mine, b.At)
 	}
 
 	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
@@ -100,11 +100,11 @@ func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.D
 		// other districts may ask this one: its case is opened here, under a procedure that the asking district runs.
 		adoptedName, opinion := procedure.SplitRequest(name)
 		mayBeAsked := opinion != "" && (org.Province() != "" || len(org.Answers()) > 0)
-		if !mayBeAsked && len(district.Register.Timeline.Versions(adoptedName)) == 0 {
+		if !mayBeAsked && len(district.ConfigLog.Timeline.Versions(adoptedName)) == 0 {
 			continue
 		}
 
-		filter := store.SummaryQuery{District: district.Register.District, Procedure: name, Status: store.Open}
+		filter := store.SummaryQuery{District: district.ConfigLog.District, Procedure: name, Status: store.Open}
 		for summary, err := range store.AllSummaries(ctx, b.Store, filter) {
 			if err != nil {
 				return errmap.Wrap(err)
@@ -171,7 +171,7 @@ func (w *workload) leads(unit string) bool {
 
 // confirms reports whether a correction of the case waits for any of the people.
 func (w *workload) confirms(c *presenter.Case) bool {
-	heads := casefile.Confirmers(c.Machine, c.Register.Timeline, c.File, w.now)
+	heads := decider.Confirmers(c.Machine, c.ConfigLog.Timeline, c.File, w.now)
 	return slices.ContainsFunc(w.people, func(p string) bool { return slices.Contains(heads, p) })
 }
 
@@ -183,7 +183,7 @@ func (w *workload) includes(item *Item) bool {
 	// A case is listed under the first reason that fits. Admitting a reader comes first, because it is needed whoever
 	// holds the case. Waiting comes before the ways of owning it, because there is then nothing to do yet.
 	owner := w.ownerOf(item)
-	var why view.Why
+	var why view.WorkReason
 	switch {
 	case w.admits[listed.ID]: // the holder lacks a reader, and the officer may admit one
 		why = view.WhyVacant
@@ -193,7 +193,7 @@ func (w *workload) includes(item *Item) bool {
 		why = view.WhyWaiting
 	case owner > 0: // people[0] is the officer, and the others are those for whom they stand in
 		why = view.WhySubstitute
-	case deref(deref(listed.Holder).Officer) == "":
+	case deref(deref(listed.Assignee).Officer) == "":
 		why = view.WhyUnclaimed
 	default:
 		why = view.WhyHeld
@@ -214,19 +214,19 @@ const noOwner = -1
 
 // ownerOf returns the index in w.people of the first person who has an open case, or has the role to claim it.
 func (w *workload) ownerOf(item *Item) int {
-	holder := deref(item.View.Holder)
+	assignee := deref(item.View.Assignee)
 	isOpen := item.View.Outcome == nil
 	// An officer who asked for an opinion cannot give it, even as a substitute for somebody else.
-	if !isOpen || !slices.Contains(w.units, holder.Unit) || item.isOpinionAskedBy(w.people[0]) {
+	if !isOpen || !slices.Contains(w.units, assignee.Unit) || item.isOpinionAskedBy(w.people[0]) {
 		return noOwner
 	}
 
-	officer := deref(holder.Officer)
+	officer := deref(assignee.Officer)
 	for i, person := range w.people {
 		if officer == person {
 			return i
 		}
-		if officer == "" && !item.isOpinionAskedBy(person) && w.org.HasRole(person, holder.Unit, holder.Role) {
+		if officer == "" && !item.isOpinionAskedBy(person) && w.org.HasRole(person, assignee.Unit, assignee.Role) {
 			return i
 		}
 	}
@@ -235,16 +235,16 @@ func (w *workload) ownerOf(item *Item) int {
 
 // whyWithoutOwner returns why a case that belongs to none of the people may still be their work. It returns WhyAsked
 // if there is no such reason.
-func (w *workload) whyWithoutOwner(item *Item) view.Why {
+func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	c := item.View
-	holder := deref(c.Holder)
-	officer := deref(holder.Officer)
+	assignee := deref(c.Assignee)
+	officer := deref(assignee.Officer)
 	isOpen := c.Outcome == nil
 	awaitsClaim := isOpen && officer == "" && c.WaitsFor == nil && !c.Suspended
 	// A case that was returned or assigned automatically is not locked to its officer: the others in the role may take
 	// it over. While it waits there is nothing to do, so it then counts only if the officer is away without a
 	// substitute.
-	isUnlocked := holder.Returned || holder.AutoAssigned
+	isUnlocked := assignee.Returned || assignee.AutoAssigned
 	mayNeedTakeOver := isUnlocked && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
 	// Whoever leads the unit sees the cases that would otherwise lie unattended: nobody in the unit can claim the case,
@@ -252,15 +252,15 @@ func (w *workload) whyWithoutOwner(item *Item) view.Why {
 	// first two also hold for a leader who asked for this opinion, and who may still assign it. IsCovered is true for
 	// an unclaimed case. An ended case has no holder, and so no leader; isOpen just spells that out.
 	switch {
-	case holder.Vacant && w.leads(holder.Unit):
+	case assignee.Vacant && w.leads(assignee.Unit):
 		return view.WhyVacant
-	case isOpen && !w.org.IsCovered(officer, w.now) && w.leads(holder.Unit):
+	case isOpen && !w.org.IsCovered(officer, w.now) && w.leads(assignee.Unit):
 		return view.WhyAbsent
 	case item.isOpinionAskedBy(w.people[0]): // whoever asked for an opinion cannot give it, even as the unit's head
 		return view.WhyAsked
-	case awaitsClaim && w.leads(holder.Unit):
+	case awaitsClaim && w.leads(assignee.Unit):
 		return view.WhyUnclaimed
-	case mayNeedTakeOver && w.hasRole(holder.Unit, holder.Role):
+	case mayNeedTakeOver && w.hasRole(assignee.Unit, assignee.Role):
 		return view.WhyReturned
 	default:
 		return view.WhyAsked
@@ -277,19 +277,19 @@ func (item *Item) isOpinionAskedBy(person string) bool {
 	return item.Case.File.IsAsker(person)
 }
 
-// endedCaseLife is how long after its last entry an ended case can be in a work list. Otherwise the questions that
+// endedCaseLifetime is how long after its last entry an ended case can be in a work list. Otherwise the questions that
 // nobody answers would fill the list year after year.
-const endedCaseLife = 90 * 24 * time.Hour
+const endedCaseLifetime = 90 * 24 * time.Hour
 
 // casesAwaitingAnswer returns, as true, the cases with a leader's question that the officer must answer.
 // It adds as false the others whose summary shows a pending correction, because a summary does not say who may confirm
 // it. The summaries of the changed cases are out of date, so it reads their journals, and adds none of them as false.
-// Of the unchanged cases, it omits the ended ones that last changed more than endedCaseLife ago.
+// Of the unchanged cases, it omits the ended ones that last changed more than endedCaseLifetime ago.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {
 	officer := b.query.Mine
-	awaiting, err := b.Store.AwaitingAnswer(ctx, district, b.At.Add(-endedCaseLife))
+	awaiting, err := b.Store.AwaitingAnswer(ctx, district, b.At.Add(-endedCaseLifetime))
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}

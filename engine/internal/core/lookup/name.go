@@ -100,7 +100,7 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 		return false, nil
 	}
 
-	reg, err := f.Districts.Register(ctx, district)
+	reg, err := f.Districts.ConfigLog(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
 		// If the district's file is only planned, its ids are not known yet, so any text may be one. The search in
 		// Resolve would fail, because it needs the district's register.
@@ -285,7 +285,7 @@ func (f *Finder) ResolveFilters(ctx context.Context, district string, procedure,
 
 // addStaff adds the current and former units or officers of a district.
 func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, noun errs.Noun, district string) error {
-	reg, err := f.Districts.Register(ctx, district)
+	reg, err := f.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -312,7 +312,7 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 	}
 
 	// Old cases and reports still name former units and officers. They appear in what a unit was before each change.
-	changes, err := f.Districts.RegisterChanges(ctx, district)
+	changes, err := f.Districts.ConfigLogChanges(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -336,7 +336,7 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 func (f *Finder) addInForce(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, district, procedureName string,
 ) error {
-	reg, err := f.Node.Registers.Refresh(ctx, district)
+	reg, err := f.Node.ConfigLogs.Refresh(ctx, district)
 	if err != nil {
 		return errmap.NotFound(err, errmap.NoDistrict(district))
 	}

@@ -227,7 +227,7 @@ func (f *Finder) rowOfChild(ctx context.Context, child store.Key) (store.Row, er
 // parent's district may have had an epoch, because its own district may be slow to answer.
 func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
 	source := f.ForLookup()
-	if reg, err := source.Node.Registers.Get(ctx, parentDistrict); err == nil {
+	if reg, err := source.Node.ConfigLogs.Get(ctx, parentDistrict); err == nil {
 		if neverRestored := len(reg.Epochs()) == 0; neverRestored {
 			return true
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -33,7 +34,7 @@ func (a Application) Former() []txn.StoredCase { return slices.Clone(a.Cases[:le
 
 // Origin tells where, when and how the application was filed. It is taken from the first case, because a successor
 // from before rules edition 6 records none.
-func (a Application) Origin() casefile.Origin { return a.First().Application(a.First().Number) }
+func (a Application) Origin() journal.Origin { return a.First().Application(a.First().Number) }
 
 // ApplicationOf returns the application to which a case belongs. It checks no right.
 func (s *Snapshot) ApplicationOf(ctx context.Context, stored txn.StoredCase) (Application, error) {
@@ -69,18 +70,18 @@ func (s *Snapshot) ApplicationAt(ctx context.Context, key store.Key) (Applicatio
 	return s.ApplicationOf(ctx, stored)
 }
 
-// Heir reports whether a case that follows a voided one takes its place.
-type Heir func(voided, follower *casefile.Case) bool
+// Replacement reports whether a case that follows a voided one takes its place.
+type Replacement func(voided, follower *casefile.Case) bool
 
 // HasOrigin is the [Heir] to an application, and so to its receipt and its login.
 func HasOrigin(_, follower *casefile.Case) bool { return follower.Origin.Case != "" }
 
 // Onward returns a case, followed by its successors and heirs. It ends with a transferred case if the next has not
 // arrived, or cannot be read. With an error, it returns the cases that it has reached.
-func (s *Snapshot) Onward(ctx context.Context, from txn.StoredCase, isHeir Heir) ([]txn.StoredCase, error) {
+func (s *Snapshot) Onward(ctx context.Context, from txn.StoredCase, isReplacement Replacement) ([]txn.StoredCase, error) {
 	cases := []txn.StoredCase{from}
 	for {
-		next, found, err := s.nextCase(ctx, cases[len(cases)-1], isHeir)
+		next, found, err := s.nextCase(ctx, cases[len(cases)-1], isReplacement)
 		if err != nil {
 			return cases, err
 		}
@@ -92,23 +93,23 @@ func (s *Snapshot) Onward(ctx context.Context, from txn.StoredCase, isHeir Heir)
 }
 
 // nextCase returns the successor of a transferred case, or the heir of a voided one.
-func (s *Snapshot) nextCase(ctx context.Context, from txn.StoredCase, isHeir Heir) (txn.StoredCase, bool, error) {
+func (s *Snapshot) nextCase(ctx context.Context, from txn.StoredCase, isReplacement Replacement) (txn.StoredCase, bool, error) {
 	switch {
 	case from.IsTransferred():
 		return s.linkedCase(ctx, from.TransferredTo)
 	case from.Voided:
-		return s.firstHeir(ctx, from, isHeir)
+		return s.firstReplacement(ctx, from, isReplacement)
 	default:
 		return txn.StoredCase{}, false, nil
 	}
 }
 
-// firstHeir returns the earliest heir of a voided case. It may have been opened after a merger, in another log.
+// firstReplacement returns the earliest heir of a voided case. It may have been opened after a merger, in another log.
 //
 // Simultaneous replacements without a key cannot see each other, so each may record an origin. Only this choice decides
 // which of them the first receipt opens.
-func (s *Snapshot) firstHeir(
-	ctx context.Context, voided txn.StoredCase, isHeir Heir,
+func (s *Snapshot) firstReplacement(
+	ctx context.Context, voided txn.StoredCase, isReplacement Replacement,
 ) (first txn.StoredCase, found bool, err error) {
 	followers, err := s.followersOf(ctx, record.CaseKey(voided.District, voided.ID))
 	if err != nil {
@@ -125,7 +126,7 @@ func (s *Snapshot) firstHeir(
 		}
 
 		isEarliest := !found || follower.Opened.Before(first.Opened)
-		if isEarliest && isHeir(voided.Case, follower.Case) {
+		if isEarliest && isReplacement(voided.Case, follower.Case) {
 			first = follower
 			found = true
 		}
@@ -180,12 +181,12 @@ func (s *Snapshot) replacedCase(ctx context.Context, replacement txn.StoredCase)
 	if err != nil {
 		return txn.StoredCase{}, false, err
 	}
-	return s.linkedCase(ctx, casefile.CaseRef{District: log, Case: replacement.Follows})
+	return s.linkedCase(ctx, journal.CaseRef{District: log, Case: replacement.Follows})
 }
 
 // linkedCase loads another case of an application. One that is missing, damaged or unreachable is not found, because
 // the trouble of one district must not affect another.
-func (s *Snapshot) linkedCase(ctx context.Context, ref casefile.CaseRef) (_ txn.StoredCase, found bool, _ error) {
+func (s *Snapshot) linkedCase(ctx context.Context, ref journal.CaseRef) (_ txn.StoredCase, found bool, _ error) {
 	if !s.Answers(ctx, ref.District) {
 		return txn.StoredCase{}, false, nil
 	}
@@ -198,7 +199,7 @@ func (s *Snapshot) linkedCase(ctx context.Context, ref casefile.CaseRef) (_ txn.
 	}
 
 	// A district that has moved to another database works on its cases there, so the copies here are out of date.
-	state, err := s.Districts.Register(ctx, ref.District)
+	state, err := s.Districts.ConfigLog(ctx, ref.District)
 	if err != nil {
 		return txn.StoredCase{}, false, err
 	}

@@ -3,7 +3,7 @@ package snapshot
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -17,7 +17,7 @@ func (c Caller) IsOutsider() bool { return c.Service != nil && c.Officer == "" }
 // Actor returns the actor of the caller's commands.
 func (c Caller) Actor() string {
 	if c.IsOutsider() {
-		return casefile.Program
+		return journal.Program
 	}
 	return c.Officer
 }

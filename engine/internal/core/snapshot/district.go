@@ -14,10 +14,10 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/errs"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/presenter"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -38,18 +38,18 @@ func (s *Snapshot) District(ctx context.Context, name string) (*presenter.Distri
 
 // describeDistrict reads the register of a district, those of the districts that it continues, and its display names.
 func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presenter.District, error) {
-	reg, err := s.Districts.Register(ctx, name)
+	reg, err := s.Districts.ConfigLog(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	district := &presenter.District{Lang: s.Lang, Register: reg}
+	district := &presenter.District{Lang: s.Lang, ConfigLog: reg}
 	district.TitleOf = func(other string) i18n.Text { return s.TitleOf(ctx, other) }
 	district.UnitTitleOf = func(other, unit string, at time.Time) i18n.Text {
 		return s.unitTitleOf(ctx, other, unit, at)
 	}
 
 	for _, log := range district.Organisation().Continues() {
-		continued, err := s.Districts.Register(ctx, log)
+		continued, err := s.Districts.ConfigLog(ctx, log)
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +82,7 @@ func (s *Snapshot) unitTitleOf(ctx context.Context, district, unit string, at ti
 	if !s.Answers(ctx, district) {
 		return i18n.Verbatim(unit)
 	}
-	reg, err := s.Districts.Register(ctx, district)
+	reg, err := s.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return i18n.Verbatim(unit)
 	}
@@ -200,28 +200,28 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 
 // History describes the changes of a register. runs are the procedures whose titles it may need.
 func (s *Snapshot) History(
-	ctx context.Context, district *presenter.District, changes []register.Change, runs []*source.Summary,
-) (adminview.RegisterHistory, error) {
+	ctx context.Context, district *presenter.District, changes []configlog.Change, runs []*source.Summary,
+) (adminview.ConfigLogHistory, error) {
 	otherDistricts, otherUnits, err := presenter.Elsewhere(changes)
 	if err != nil {
-		return adminview.RegisterHistory{}, errmap.Unreadable(err)
+		return adminview.ConfigLogHistory{}, errmap.Unreadable(err)
 	}
 	titles, err := s.TitlesElsewhere(ctx, otherDistricts, otherUnits)
 	if err != nil {
-		return adminview.RegisterHistory{}, err
+		return adminview.ConfigLogHistory{}, err
 	}
 
 	// A register also names procedures that its district does not run: those that have ended, or are for its wards.
 	versions, err := s.Node.Machines.List(ctx)
 	if err != nil {
-		return adminview.RegisterHistory{}, errmap.Wrap(err)
+		return adminview.ConfigLogHistory{}, errmap.Wrap(err)
 	}
 	published := map[string]string{}
 	for i := range versions {
 		published[versions[i].Name] = versions[i].Title.In(district.Lang)
 	}
 
-	doc, err := district.RegisterHistory(changes, runs, published, titles)
+	doc, err := district.ConfigLogHistory(changes, runs, published, titles)
 	return doc, errmap.Unreadable(err)
 }
 
@@ -233,10 +233,10 @@ type districtKey struct {
 
 // cachedDistrict is the response for a district, with the data from which it was built.
 type cachedDistrict struct {
-	doc      view.District
-	register *register.State
-	names    *presenter.Names
-	runs     []*source.Summary
+	doc       view.District
+	configLog *configlog.State
+	names     *presenter.Names
+	runs      []*source.Summary
 }
 
 // CachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
@@ -244,9 +244,9 @@ type cachedDistrict struct {
 func (s *Source) CachedResponse(
 	ctx context.Context, district *presenter.District, runs []*source.Summary,
 ) (view.District, error) {
-	key := districtKey{district: district.Register.District, lang: district.Lang}
+	key := districtKey{district: district.ConfigLog.District, lang: district.Lang}
 	if cached, ok := s.districtCache.Get(key); ok {
-		hasSameDistrict := cached.register == district.Register && cached.names == district.Names
+		hasSameDistrict := cached.configLog == district.ConfigLog && cached.names == district.Names
 		if hasSameDistrict && slices.Equal(cached.runs, runs) {
 			return cached.doc, nil
 		}
@@ -264,7 +264,7 @@ func (s *Source) CachedResponse(
 	}
 	s.lastProcedures.Put(district.Lang, doc.Procedures)
 
-	s.districtCache.Put(key, &cachedDistrict{doc: doc, register: district.Register, names: district.Names, runs: runs})
+	s.districtCache.Put(key, &cachedDistrict{doc: doc, configLog: district.ConfigLog, names: district.Names, runs: runs})
 	return doc, nil
 }
 
@@ -278,7 +278,7 @@ func (s *Source) addFormerRoles(ctx context.Context, district *presenter.Distric
 
 	org := district.Organisation()
 	for _, name := range slices.Sorted(maps.Keys(published)) {
-		for _, version := range district.Register.Timeline.Versions(name) {
+		for _, version := range district.ConfigLog.Timeline.Versions(name) {
 			isStored := slices.Contains(published[name], version) // a trial's store lacks the former versions
 			if !isStored || version == org.Version(name) {
 				continue

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/internal/node/projection"
+	"github.com/motcua/motcua/engine/internal/node/overlay"
 	"github.com/motcua/motcua/engine/internal/presenter"
 	"github.com/motcua/motcua/engine/internal/storecopy"
 	"github.com/motcua/motcua/engine/store"
@@ -63,7 +63,7 @@ func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 		s.At = s.RewoundTo
 	}
 
-	s.Source = s.over(projection.NewOverlay(below, s.At, isPast), isPast)
+	s.Source = s.over(overlay.NewOverlay(below, s.At, isPast), isPast)
 	s.projector = node.NewProjector(s.Node, s.At, isPast)
 
 	// Reading where the district's log ends tells the cache of registers whether its copy is current, so that the query
@@ -82,7 +82,7 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key sto
 	}
 
 	// The entry may have fallen due and not be written yet, so bring the case up to now first.
-	projected := projection.NewOverlay(below, now, false)
+	projected := overlay.NewOverlay(below, now, false)
 	present := s.over(projected, false).Node
 	if err := node.NewProjector(present, now, false).Cases(ctx, key); err != nil {
 		return errmap.Wrap(err)
@@ -97,7 +97,7 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key sto
 		return errmap.Wrap(err)
 	}
 
-	overlay := projection.NewOverlay(projected, then.Case.At, true)
+	overlay := overlay.NewOverlay(projected, then.Case.At, true)
 	overlay.EndAt(key, seq)
 	s.Source = s.over(overlay, true)
 	s.At = then.Case.At

@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/errs"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/districts"
 	"github.com/motcua/motcua/engine/internal/errmap"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -79,7 +79,7 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 		return nil, err
 	}
 	// Only the roles of auditor and administrator can be delegated to another lineage.
-	hasPost := func(meta *register.Metadata) bool {
+	hasPost := func(meta *configlog.Metadata) bool {
 		post := districts.DelegatedPost(s.Who.Officer, home, org, meta.Overseers)
 		return meta.District == home || post.IsAuditor || post.IsAdministrator
 	}
@@ -90,7 +90,7 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 		if !isMissing { // the entry only remembers that the district answers, which saves asking it again
 			return false
 		}
-		last := s.Today.Node.Registers.LastMetadata(name)
+		last := s.Today.Node.ConfigLogs.LastMetadata(name)
 		return last != nil && !hasPost(last)
 	})
 
@@ -195,7 +195,7 @@ func (s *Snapshot) MissingDistricts() view.Missing {
 
 		// Where AnsweringLogs has recorded a whole lineage, it is enough to name the district that continues the
 		// others. last is nil if this node has not read the district, which is then named in any event.
-		last := s.Today.Node.Registers.LastMetadata(name)
+		last := s.Today.Node.ConfigLogs.LastMetadata(name)
 		if last != nil && s.missing[last.ContinuedBy] {
 			continue
 		}

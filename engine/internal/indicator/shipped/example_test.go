@@ -10,11 +10,11 @@ import (
 )
 
 func Example() {
-	framework, err := shipped.Framework("general")
+	indicatorSet, err := shipped.IndicatorSet("general")
 	if err != nil {
 		log.Fatal(err)
 	}
 	isOverdue := func(x finding.Indicator) bool { return x.ID == "overdue" }
-	fmt.Println(framework.Data().Name, slices.ContainsFunc(framework.Data().Indicators, isOverdue))
+	fmt.Println(indicatorSet.Data().Name, slices.ContainsFunc(indicatorSet.Data().Indicators, isOverdue))
 	// Output: general true
 }

@@ -16,34 +16,34 @@ import (
 )
 
 //go:embed *.yaml
-var frameworkFiles embed.FS
+var indicatorSetFiles embed.FS
 
-// shippedFrameworks caches frameworks by name. They are immutable.
-var shippedFrameworks sync.Map
+// shippedIndicatorSets caches frameworks by name. They are immutable.
+var shippedIndicatorSets sync.Map
 
-// Framework returns the shipped framework "standard", "general" or "logs"; report.Framework says what each is
+// IndicatorSet returns the shipped framework "standard", "general" or "logs"; report.Framework says what each is
 // for. An empty name means "standard". Any other name gives an error. The result is shared and immutable.
-func Framework(name string) (*finding.Framework, error) {
+func IndicatorSet(name string) (*finding.IndicatorSet, error) {
 	name = cmp.Or(name, "standard")
-	if cached, ok := shippedFrameworks.Load(name); ok {
-		return cached.(*finding.Framework), nil
+	if cached, ok := shippedIndicatorSets.Load(name); ok {
+		return cached.(*finding.IndicatorSet), nil
 	}
 	// This one has no file. general derives it from "standard" once, so it needs no place in the cache.
 	if name == "general" {
 		return general()
 	}
 
-	text, err := frameworkFiles.ReadFile(name + ".yaml")
+	text, err := indicatorSetFiles.ReadFile(name + ".yaml")
 	if err != nil {
 		return nil, err
 	}
-	framework, err := Read(name+".yaml", text)
+	indicatorSet, err := Read(name+".yaml", text)
 	if err != nil {
 		return nil, err
 	}
 
-	shippedFrameworks.Store(name, framework)
-	return framework, nil
+	shippedIndicatorSets.Store(name, indicatorSet)
+	return indicatorSet, nil
 }
 
 // vietnameseIndicators are the indicators of "standard" that check a case against a Vietnamese rule, or compute a
@@ -55,8 +55,8 @@ var vietnameseIndicators = []string{
 
 // general derives the framework "general" from "standard". It omits the Vietnamese indicators, the legal sources
 // and the manifestations.
-var general = sync.OnceValues(func() (*finding.Framework, error) {
-	text, _ := frameworkFiles.ReadFile("standard.yaml") // embedded: cannot fail
+var general = sync.OnceValues(func() (*finding.IndicatorSet, error) {
+	text, _ := indicatorSetFiles.ReadFile("standard.yaml") // embedded: cannot fail
 	standard, err := Read("standard.yaml", text)
 	if err != nil {
 		return nil, err
@@ -73,19 +73,19 @@ var general = sync.OnceValues(func() (*finding.Framework, error) {
 		data.Indicators = append(data.Indicators, kept)
 	}
 
-	framework, _ := finding.NewFramework(data) // a part of a framework has no faults
-	return framework, nil
+	indicatorSet, _ := finding.NewIndicatorSet(data) // a part of a framework has no faults
+	return indicatorSet, nil
 })
 
 // Read parses and checks the YAML text of an indicator framework. file is used only in error messages. The error is
 // a *source.Error with all problems.
-func Read(file string, b []byte) (f *finding.Framework, err error) {
-	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
+func Read(file string, b []byte) (f *finding.IndicatorSet, err error) {
+	_, err = source.IndicatorSet(file, b, func(d indicator.Data) (diags []indicator.Diagnostic) {
 		if _, retired := indicator.WithoutRetired(d); len(retired) > 0 {
 			return retired
 		}
-		f, faults = finding.NewFramework(d)
-		return faults
+		f, diags = finding.NewIndicatorSet(d)
+		return diags
 	})
 	return f, err
 }

@@ -15,7 +15,7 @@ import (
 
 func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 	for _, name := range []string{"logs", "standard"} {
-		f, err := shipped.Framework(name)
+		f, err := shipped.IndicatorSet(name)
 		if err != nil {
 			t.Error(err)
 			continue
@@ -24,7 +24,7 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 			t.Errorf("%s has no indicators", name)
 		}
 	}
-	if _, err := report.Framework("none"); !errors.Is(err, errs.ErrNotFound) {
+	if _, err := report.IndicatorSet("none"); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("a framework that is not there: %v", err)
 	}
 }
@@ -32,7 +32,7 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 // All 25 manifestations of the directive are listed. Each one that is measured fully has an
 // indicator, and only those with an official number are marked official.
 func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
-	f, err := shipped.Framework("")
+	f, err := shipped.IndicatorSet("")
 	if err != nil {
 		t.Fatal(err)
 	}

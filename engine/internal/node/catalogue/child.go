@@ -15,14 +15,14 @@ func (m *Machines) CanOpen(parent, child Published) bool {
 		return fits.(bool)
 	}
 
-	_, faults := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {
+	_, diags := procedure.Compile(parent.Definition, func(name string) *procedure.Definition {
 		if name == child.Name {
 			return child.Definition
 		}
 		return nil
 	})
 	// The parent has compiled before, so only this child can make a value in a guard impossible.
-	fits := !slices.ContainsFunc(faults, func(f procedure.Fault) bool {
+	fits := !slices.ContainsFunc(diags, func(f procedure.Diagnostic) bool {
 		if f.Cause == "confidential" { // another district may keep its part secret, but must not reveal the parent
 			return parent.Confidential
 		}

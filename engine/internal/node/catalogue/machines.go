@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
@@ -215,7 +216,7 @@ func (m *Machines) Of(ctx context.Context, c *casefile.Case) (*procedure.Machine
 }
 
 // Pinned returns the version to which an opening or a migration pins its case, with the texts that the entry names.
-func (m *Machines) Pinned(ctx context.Context, e *casefile.Entry) (Published, error) {
+func (m *Machines) Pinned(ctx context.Context, e *journal.Entry) (Published, error) {
 	if opening := e.Opening; opening != nil {
 		return m.pinned(ctx, Version{Name: opening.Procedure, Number: opening.Version}, e.Pins(), e.TextsHash())
 	}
@@ -304,8 +305,8 @@ func Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 
 func compile(all []store.Definition, i int) (Published, error) {
 	children := firstOf(latestIn(all[:i]))
-	machine, def, faults := source.Published(all[i].Procedure, all[i].Source, children)
-	return Published{Machine: machine, Definition: def, Warnings: faults}, faults.Err()
+	machine, def, diags := source.Published(all[i].Procedure, all[i].Source, children)
+	return Published{Machine: machine, Definition: def, Warnings: diags}, diags.Err()
 }
 
 // Find returns a version of a procedure, or store.ErrNotFound. It also finds the procedure of a request.
@@ -489,7 +490,7 @@ type Published struct {
 	*procedure.Machine
 	Definition *procedure.Definition
 	// Warnings are the faults of the file that do not prevent publication.
-	Warnings source.Faults
+	Warnings source.Diagnostics
 }
 
 func (c *cache) find(rulesHash string) Published {

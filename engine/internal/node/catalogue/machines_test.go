@@ -49,10 +49,10 @@ version: 1
 title: Old
 legal: {basis: [Act]}
 roles: {desk: Desk}
-clocks: {total: {title: Total, basis: [Act], within: 10 days}}
+timers: {total: {title: Total, basis: [Act], within: 10 days}}
 open: {title: File, by: desk, to: work}
 states:
-  work: {owner: desk, duty: Work, within: as total, moves: {end: {title: End, to: done}}}
+  work: {owner: desk, duty: Work, within: as total, transitions: {end: {title: End, to: done}}}
   done: {title: Done, outcome: done}
 `)}
 	stored := memory.New(memory.Config{})

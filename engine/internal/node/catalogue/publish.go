@@ -25,12 +25,12 @@ func (e *LockedError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages.
 func (e *LockedError) Text() i18n.Text {
-	fault := procedure.Fault{
+	diag := procedure.Diagnostic{
 		Code: "C40",
 		Path: "version",
 		Args: []string{e.Procedure, strconv.Itoa(e.Version), strconv.Itoa(e.Version + 1)},
 	}
-	return i18n.T("C40 %s", fault.Text())
+	return i18n.T("C40 %s", diag.Text())
 }
 
 // Prepare compiles files of procedures and of their children. Calling put then stores
@@ -40,11 +40,11 @@ func (e *LockedError) Text() i18n.Text {
 // A fault of the files is a *source.DuplicateError, a *LockedError, or a *source.Error with the faults of all files
 // after those that the caller passes in. Other errors, such as the store's, are returned as they are.
 func (m *Machines) Prepare(
-	ctx context.Context, files []source.File, local, shipped source.Lookup, knownFaults ...source.Fault,
+	ctx context.Context, files []source.File, local, shipped source.Lookup, knownDiagnostics ...source.Diagnostic,
 ) (compiled []Published, put func(context.Context) error, err error) {
 	// Files that this process has published before need not be compiled or stored again. That shortcut returns no
 	// error, so it must not be taken if the caller has faults to report.
-	if known := m.alreadyPublished(files); known != nil && len(knownFaults) == 0 {
+	if known := m.alreadyPublished(files); known != nil && len(knownDiagnostics) == 0 {
 		putNothing := func(context.Context) error { return nil }
 		return known, putNothing, nil
 	}
@@ -55,10 +55,10 @@ func (m *Machines) Prepare(
 		return nil, nil, err
 	}
 	pub := &publication{
-		existing: stored,
-		faults:   knownFaults,
-		done:     map[[32]byte]Published{},
-		visiting: map[string]bool{},
+		existing:    stored,
+		diagnostics: knownDiagnostics,
+		done:        map[[32]byte]Published{},
+		visiting:    map[string]bool{},
 	}
 	defer pub.workers.Wait() // they read the caller's bytes and call its lookups
 
@@ -77,7 +77,7 @@ func (m *Machines) Prepare(
 		}
 	}
 
-	if err := pub.faults.Err(); err != nil {
+	if err := pub.diagnostics.Err(); err != nil {
 		return nil, nil, err
 	}
 	put = func(ctx context.Context) error { return m.put(ctx, pub, cache) }
@@ -91,8 +91,8 @@ func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Look
 	if err != nil {
 		return Published{}, err
 	}
-	machine, def, faults := source.Lint(f.Name, f.Text, firstOf(latestIn(all), shipped))
-	return Published{Machine: machine, Definition: def, Warnings: faults}, nil
+	machine, def, diags := source.Lint(f.Name, f.Text, firstOf(latestIn(all), shipped))
+	return Published{Machine: machine, Definition: def, Warnings: diags}, nil
 }
 
 // Declares returns the procedure and version that a file declares, without compiling it.
@@ -164,15 +164,15 @@ func checkLocked(all, put []store.Definition) error {
 
 // publication is the state of one call of Prepare.
 type publication struct {
-	existing  []store.Definition
-	parsed    sync.Map // func() *source.Parsed, by text
-	lookup    source.Lookup
-	compiling map[[32]byte]func() Published // by file hash
-	done      map[[32]byte]Published        // by file hash
-	pending   []store.Definition            // to be stored, children first
-	visiting  map[string]bool               // the ancestors of the procedure being visited
-	faults    source.Faults
-	workers   sync.WaitGroup // parse and compile ahead
+	existing    []store.Definition
+	parsed      sync.Map // func() *source.Parsed, by text
+	lookup      source.Lookup
+	compiling   map[[32]byte]func() Published // by file hash
+	done        map[[32]byte]Published        // by file hash
+	pending     []store.Definition            // to be stored, children first
+	visiting    map[string]bool               // the ancestors of the procedure being visited
+	diagnostics source.Diagnostics
+	workers     sync.WaitGroup // parse and compile ahead
 }
 
 // lookupIn returns a lookup for the highest version of each procedure among files. It returns a *source.DuplicateError
@@ -241,11 +241,11 @@ func (p *publication) compile(file source.File) Published {
 		return p.parse(text)
 	}
 
-	machine, def, faults := p.parse(file.Text).Compile(file.Name, findChild)
+	machine, def, diags := p.parse(file.Text).Compile(file.Name, findChild)
 	if machine == nil && p.isStored(file) {
-		machine, def, faults = source.Published(file.Name, file.Text, p.lookup)
+		machine, def, diags = source.Published(file.Name, file.Text, p.lookup)
 	}
-	return Published{Machine: machine, Definition: def, Warnings: faults}
+	return Published{Machine: machine, Definition: def, Warnings: diags}
 }
 
 // isStored reports whether the version that a file declares is published already. visit checks that its rules are
@@ -274,7 +274,7 @@ func (p *publication) visit(file source.File) (Published, error) {
 		published = p.compile(file)
 	}
 	if published.Machine == nil {
-		p.faults = append(p.faults, published.Warnings...)
+		p.diagnostics = append(p.diagnostics, published.Warnings...)
 		return Published{}, nil
 	}
 

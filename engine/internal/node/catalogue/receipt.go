@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -15,7 +15,7 @@ import (
 // If that version was withdrawn or rolled back, or the district ran none, it is the next usable one. If the version
 // found applies only from a later date, another usable one that already applies is preferred, an earlier one first.
 func (m *Machines) VersionAt(
-	ctx context.Context, state *register.State, name string, receipt time.Time,
+	ctx context.Context, state *configlog.State, name string, receipt time.Time,
 ) (*procedure.Machine, error) {
 	history := state.Timeline.Versions(name) // 0 stands for a time in which the district ran none
 	// A version that was withdrawn or rolled back is taken to be faulty, so no further case is to get it.

@@ -15,9 +15,9 @@ import (
 // putVersion stores a file of version 1, and returns its machine.
 func putVersion(t *testing.T, db store.Definitions, file string) *procedure.Machine {
 	t.Helper()
-	m, _, faults := source.Procedure("file", []byte(file), nil)
+	m, _, diags := source.Procedure("file", []byte(file), nil)
 	if m == nil {
-		t.Fatal(faults.Err())
+		t.Fatal(diags.Err())
 	}
 
 	def := store.Definition{
@@ -37,7 +37,7 @@ legal: {basis: [Rules]}
 roles: {desk: Desk, archive: Archive}
 open: {title: File, by: desk, to: search}
 states:
-  search: {at: archive, owner: desk, duty: Search, within: 2 days, moves: {found: {title: Found, to: done}}}
+  search: {at: archive, owner: desk, duty: Search, within: 2 days, transitions: {found: {title: Found, to: done}}}
   done: {title: Done, outcome: done}
 `
 

@@ -24,8 +24,8 @@ type Config struct {
 	Store store.Store
 	// Districts tells when the store was last written to, and the local time for messages.
 	Districts *directory.Districts
-	// Registers provides the calendar in which downtime is counted.
-	Registers *directory.Registers
+	// ConfigLogs provides the calendar in which downtime is counted.
+	ConfigLogs *directory.ConfigLogs
 	// Log is told when the clock stops being trusted, and when it is trusted again.
 	Log *slog.Logger
 	// LocalNow is this machine's clock.
@@ -43,7 +43,7 @@ type Config struct {
 type Clock struct {
 	store       store.Store
 	districts   *directory.Districts
-	registers   *directory.Registers
+	configLogs  *directory.ConfigLogs
 	log         *slog.Logger
 	localNow    func() time.Time
 	skew        time.Duration
@@ -59,7 +59,7 @@ func New(config Config) *Clock {
 	return &Clock{
 		store:       config.Store,
 		districts:   config.Districts,
-		registers:   config.Registers,
+		configLogs:  config.ConfigLogs,
 		log:         config.Log,
 		localNow:    config.LocalNow,
 		skew:        config.Skew,
@@ -72,15 +72,15 @@ func New(config Config) *Clock {
 // Of returns a new clock for another store, with the same settings except Config.WhenTrusted. It shares no cache with
 // c, and reads nothing but s.
 func (c *Clock) Of(s store.Store) *Clock {
-	registers := directory.NewRegisters(s, directory.CacheTTL(s))
+	configLogs := directory.NewConfigLogs(s, directory.CacheTTL(s))
 	return New(Config{
-		Store:     s,
-		Districts: directory.NewDistricts(s, directory.New(s), registers),
-		Registers: registers,
-		Log:       c.log,
-		LocalNow:  c.localNow,
-		Skew:      c.skew,
-		Virtual:   c.virtual,
+		Store:      s,
+		Districts:  directory.NewDistricts(s, directory.New(s), configLogs),
+		ConfigLogs: configLogs,
+		Log:        c.log,
+		LocalNow:   c.localNow,
+		Skew:       c.skew,
+		Virtual:    c.virtual,
 	})
 }
 

@@ -273,7 +273,7 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 		return true, nil // that cannot be too many working days, whatever the calendar
 	}
 
-	reg, err := c.registers.Refresh(ctx, last.Name)
+	reg, err := c.configLogs.Refresh(ctx, last.Name)
 	if err != nil {
 		return false, err
 	}

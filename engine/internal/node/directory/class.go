@@ -7,7 +7,7 @@ import (
 )
 
 // ClassesOf returns the classes that a district has for a command at an instant. One that this store lacks has none.
-func (read RegisterReader) ClassesOf(ctx context.Context, district string, at time.Time) ([]string, error) {
+func (read ConfigLogReader) ClassesOf(ctx context.Context, district string, at time.Time) ([]string, error) {
 	state, err := read(ctx, district)
 	if errors.Is(err, ErrNoDistrict) {
 		return nil, nil

@@ -6,18 +6,18 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
+	"github.com/motcua/motcua/engine/journal"
 )
 
-// RegisterReader returns the register of a district. It is [Registers.Refresh] if a commit will rest on the result, and
+// ConfigLogReader returns the register of a district. It is [Registers.Refresh] if a commit will rest on the result, and
 // [Registers.Recent] in a query.
-type RegisterReader func(ctx context.Context, district string) (*register.State, error)
+type ConfigLogReader func(ctx context.Context, district string) (*configlog.State, error)
 
 // ConsentedFrom returns the first instant, not before from, at which the asked district consents to the lineage of
 // another. It returns zero if there is no such instant yet.
-func (read RegisterReader) ConsentedFrom(
-	ctx context.Context, asked *register.State, asker string, from time.Time,
+func (read ConfigLogReader) ConsentedFrom(
+	ctx context.Context, asked *configlog.State, asker string, from time.Time,
 ) (time.Time, error) {
 	own, err := read(ctx, asker)
 	if err != nil {
@@ -39,8 +39,8 @@ func (read RegisterReader) ConsentedFrom(
 }
 
 // AskersOf returns the askers of a child that a case of the district parent requests, and that opens at an instant.
-func (read RegisterReader) AskersOf(
-	ctx context.Context, parent string, req *casefile.ChildRequest, at time.Time,
+func (read ConfigLogReader) AskersOf(
+	ctx context.Context, parent string, req *journal.ChildRequest, at time.Time,
 ) ([]string, error) {
 	if len(req.Askers) == 0 {
 		return nil, nil
@@ -59,7 +59,7 @@ func (read RegisterReader) AskersOf(
 
 // lineageAt returns the register of the district that continues another at an instant, which names the whole lineage.
 // It returns own if there is no such district, or if that one is kept in another database.
-func (read RegisterReader) lineageAt(ctx context.Context, own *register.State, at time.Time) (*register.State, error) {
+func (read ConfigLogReader) lineageAt(ctx context.Context, own *configlog.State, at time.Time) (*configlog.State, error) {
 	successor := own.Timeline.At(at).ContinuedBy()
 	if successor == "" {
 		return own, nil
@@ -73,11 +73,11 @@ func (read RegisterReader) lineageAt(ctx context.Context, own *register.State, a
 }
 
 // afterNextChange returns the first instant after at from which any of the registers says something else, or zero.
-func afterNextChange(at time.Time, registers ...*register.State) (first time.Time) {
-	for _, state := range registers {
+func afterNextChange(at time.Time, configLogs ...*configlog.State) (first time.Time) {
+	for _, state := range configLogs {
 		next := state.Timeline.NextChange(at)
 		if !next.IsZero() {
-			first = calendar.Sooner(first, next.Add(calendar.Tick))
+			first = calendar.Earliest(first, next.Add(calendar.Tick))
 		}
 	}
 	return first

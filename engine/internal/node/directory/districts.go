@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -16,14 +16,14 @@ import (
 // A node that answers a query has its own, because its store is an overlay. It may still share the [Directory] and
 // the [Registers] of the node below.
 type Districts struct {
-	store     store.Store
-	directory *Directory
-	registers *Registers
+	store      store.Store
+	directory  *Directory
+	configLogs *ConfigLogs
 }
 
 // NewDistricts returns a reader of the districts in a store.
-func NewDistricts(s store.Store, d *Directory, rs *Registers) *Districts {
-	return &Districts{store: s, directory: d, registers: rs}
+func NewDistricts(s store.Store, d *Directory, rs *ConfigLogs) *Districts {
+	return &Districts{store: s, directory: d, configLogs: rs}
 }
 
 // Logs returns those of the named districts that exist, sorted, or all if none is named. Its errors
@@ -75,7 +75,7 @@ func (ds *Districts) Reach(ctx context.Context, name string) error {
 
 func (ds *Districts) readLogs(ctx context.Context, names []string) ([]store.District, error) {
 	found, err := ds.store.Districts(ctx, names...)
-	ds.registers.NoteCurrent(ctx, found)
+	ds.configLogs.NoteCurrent(ctx, found)
 	return found, err
 }
 
@@ -93,7 +93,7 @@ func (ds *Districts) Zone(ctx context.Context, district string) (calendar.Zone, 
 		district = logs[0].Name
 	}
 
-	state, err := ds.registers.Recent(ctx, district)
+	state, err := ds.configLogs.Recent(ctx, district)
 	if err != nil {
 		return calendar.Zone{}, err
 	}
@@ -101,8 +101,8 @@ func (ds *Districts) Zone(ctx context.Context, district string) (calendar.Zone, 
 }
 
 // IsStored reports whether the store has the last record of a register.
-func (ds *Districts) IsStored(ctx context.Context, known *register.State) (bool, error) {
-	for rec, err := range ds.store.Register(ctx, known.District, known.Position-1) {
+func (ds *Districts) IsStored(ctx context.Context, known *configlog.State) (bool, error) {
+	for rec, err := range ds.store.ConfigLog(ctx, known.District, known.Position-1) {
 		if err != nil {
 			return false, err
 		}

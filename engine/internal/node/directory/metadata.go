@@ -10,8 +10,8 @@ import (
 	"unique"
 
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -22,14 +22,14 @@ const FewDistricts = 16
 // ListMetadata returns the metadata of districts in their order, each as of the district's Register position or a later
 // one. It adds no register to the cache, and reads one only if neither the cached nor the stored metadata will do. With
 // an error it returns those that it could read.
-func (ds *Districts) ListMetadata(ctx context.Context, districts []store.District) ([]*register.Metadata, error) {
+func (ds *Districts) ListMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	// One call that fills the cache is cheaper than many single reads. It fetches the items of every district, though,
 	// which does not pay for a few.
-	if len(ds.registers.withStaleMetadata(districts)) > FewDistricts {
+	if len(ds.configLogs.withStaleMetadata(districts)) > FewDistricts {
 		ds.readAllMetadata(ctx, districts)
 	}
 
-	all := make([]*register.Metadata, 0, len(districts))
+	all := make([]*configlog.Metadata, 0, len(districts))
 	var errs concurrent.Errors
 	for _, district := range districts {
 		meta, err := ds.Metadata(ctx, district)
@@ -52,14 +52,14 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 	// The first requests of a new node all come here. One of them reads, and the others then
 	// find the metadata cached.
 	select {
-	case ds.registers.bulkRead <- struct{}{}:
-		defer func() { <-ds.registers.bulkRead }()
+	case ds.configLogs.bulkRead <- struct{}{}:
+		defer func() { <-ds.configLogs.bulkRead }()
 	case <-ctx.Done():
 		return
 	}
 
-	generation := ds.registers.currentCacheGeneration()
-	wanted := ds.registers.withStaleMetadata(districts)
+	generation := ds.configLogs.currentCacheGeneration()
+	wanted := ds.configLogs.withStaleMetadata(districts)
 	if len(wanted) <= FewDistricts { // another caller has filled the cache since ListMetadata looked
 		return
 	}
@@ -76,7 +76,7 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 		decoding.Go(func() {
 			for _, item := range chunk {
 				if district, ok := wanted[item.District]; ok {
-					ds.registers.putMetadata(generation, decodeMetadata(item.Value, district))
+					ds.configLogs.putMetadata(generation, decodeMetadata(item.Value, district))
 				}
 			}
 		})
@@ -86,12 +86,12 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 
 // Metadata returns the metadata of a district: the cached or the stored one if it is up to date, or else that of its
 // register.
-func (ds *Districts) Metadata(ctx context.Context, district store.District) (*register.Metadata, error) {
-	if meta := ds.registers.cachedMetadata(district.Name); meta != nil && meta.Position >= district.Register {
+func (ds *Districts) Metadata(ctx context.Context, district store.District) (*configlog.Metadata, error) {
+	if meta := ds.configLogs.cachedMetadata(district.Name); meta != nil && meta.Position >= district.ConfigLog {
 		return meta, nil
 	}
 
-	generation := ds.registers.currentCacheGeneration()
+	generation := ds.configLogs.currentCacheGeneration()
 	value, err := kv.Metadata.Bytes(ctx, ds.store, district.Name, "")
 	if err != nil {
 		return nil, err
@@ -99,25 +99,25 @@ func (ds *Districts) Metadata(ctx context.Context, district store.District) (*re
 
 	meta := decodeMetadata(value, district)
 	if meta == nil {
-		state, err := ds.registers.Peek(ctx, district.Name)
+		state, err := ds.configLogs.Peek(ctx, district.Name)
 		if err != nil {
 			return nil, err
 		}
 		meta = state.Metadata()
 	}
 
-	ds.registers.putMetadata(generation, meta)
+	ds.configLogs.putMetadata(generation, meta)
 	return meta, nil
 }
 
 // decodeMetadata returns the metadata in an item. It returns nil if the item is missing or unreadable, or is not of the
 // district's current register.
-func decodeMetadata(value []byte, district store.District) *register.Metadata {
-	var meta register.Metadata
+func decodeMetadata(value []byte, district store.District) *configlog.Metadata {
+	var meta configlog.Metadata
 	if err := json.Unmarshal(value, &meta); err != nil {
 		return nil
 	}
-	if meta.District != district.Name || meta.Position != district.Register {
+	if meta.District != district.Name || meta.Position != district.ConfigLog {
 		return nil
 	}
 
@@ -132,10 +132,10 @@ func decodeMetadata(value []byte, district store.District) *register.Metadata {
 
 // SaveMetadata stores the metadata of a register, unless it is there with its logins. A failure only costs time,
 // because the register is then read in its place.
-func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
+func (ds *Districts) SaveMetadata(ctx context.Context, state *configlog.State) {
 	// An item that cannot be read is treated like a missing one, and is written anew.
 	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
-	stored := decodeMetadata(old, store.District{Name: state.District, Register: state.Position})
+	stored := decodeMetadata(old, store.District{Name: state.District, ConfigLog: state.Position})
 	// Metadata without logins is made again, because the officers' names may have been stored since.
 	if stored != nil && stored.Logins != nil {
 		return
@@ -146,10 +146,10 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 	if err != nil {
 		return
 	}
-	names := map[string]register.Name{}
+	names := map[string]configlog.Name{}
 	for _, item := range items {
 		// A name that cannot be decoded is left out. If the register commits to it, SetLogins records no logins.
-		if name, err := kv.Decode[register.Name](item); err == nil {
+		if name, err := kv.Decode[configlog.Name](item); err == nil {
 			names[item.Name] = name
 		}
 	}
@@ -172,7 +172,7 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *register.State) {
 }
 
 // LastMetadata returns the metadata of a district as it was last read, or nil. It asks no store.
-func (rs *Registers) LastMetadata(name string) *register.Metadata {
+func (rs *ConfigLogs) LastMetadata(name string) *configlog.Metadata {
 	meta := rs.cachedMetadata(name)
 	state := rs.Cached(name)
 	if state == nil {
@@ -184,17 +184,17 @@ func (rs *Registers) LastMetadata(name string) *register.Metadata {
 	return meta
 }
 
-func (rs *Registers) cachedMetadata(name string) *register.Metadata {
+func (rs *ConfigLogs) cachedMetadata(name string) *configlog.Metadata {
 	rs.mu.RLock()
 	defer rs.mu.RUnlock()
 	return rs.metadata[name]
 }
 
 // withStaleMetadata returns those districts whose cached metadata is missing or behind, by name.
-func (rs *Registers) withStaleMetadata(districts []store.District) map[string]store.District {
+func (rs *ConfigLogs) withStaleMetadata(districts []store.District) map[string]store.District {
 	behind := map[string]store.District{}
 	for _, district := range districts {
-		if meta := rs.cachedMetadata(district.Name); meta == nil || meta.Position < district.Register {
+		if meta := rs.cachedMetadata(district.Name); meta == nil || meta.Position < district.ConfigLog {
 			behind[district.Name] = district
 		}
 	}
@@ -202,7 +202,7 @@ func (rs *Registers) withStaleMetadata(districts []store.District) map[string]st
 }
 
 // putMetadata caches metadata that was read in a generation of the cache, unless it is nil or a later one is cached.
-func (rs *Registers) putMetadata(generation int, meta *register.Metadata) {
+func (rs *ConfigLogs) putMetadata(generation int, meta *configlog.Metadata) {
 	if meta == nil {
 		return
 	}
@@ -217,7 +217,7 @@ func (rs *Registers) putMetadata(generation int, meta *register.Metadata) {
 	}
 }
 
-func (rs *Registers) currentCacheGeneration() int {
+func (rs *ConfigLogs) currentCacheGeneration() int {
 	rs.mu.RLock()
 	defer rs.mu.RUnlock()
 	return rs.cacheGeneration

@@ -7,83 +7,83 @@ import (
 	"sync"
 	"time"
 
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// registerTTL is how long a register that was read for a query stays valid for that query.
-const registerTTL = time.Second
+// configLogTTL is how long a register that was read for a query stays valid for that query.
+const configLogTTL = time.Second
 
-// registerCache remembers what one query knows of each register. It is safe for concurrent use.
-type registerCache struct {
+// configLogCache remembers what one query knows of each register. It is safe for concurrent use.
+type configLogCache struct {
 	mu     sync.Mutex
-	readAt map[registerKey]time.Time
+	readAt map[configLogKey]time.Time
 	pins   []epochPin // only appended to
 }
 
 // epochPin is the id of the epoch in which a caller was let in; see PinEpoch.
 type epochPin struct {
-	registerKey
+	configLogKey
 	epoch string
 }
 
-func (c *registerCache) isFresh(k registerKey) bool {
+func (c *configLogCache) isFresh(k configLogKey) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at, ok := c.readAt[k]
-	return ok && time.Since(at) < registerTTL
+	return ok && time.Since(at) < configLogTTL
 }
 
-func (c *registerCache) noteRead(k registerKey) {
+func (c *configLogCache) noteRead(k configLogKey) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.readAt == nil {
-		c.readAt = map[registerKey]time.Time{}
+		c.readAt = map[configLogKey]time.Time{}
 	}
 	c.readAt[k] = time.Now()
 }
 
-// registerCacheKey is the context key of a *registerCache.
-type registerCacheKey struct{}
+// configLogCacheKey is the context key of a *configLogCache.
+type configLogCacheKey struct{}
 
-// registerKey identifies a register in one Registers. A query may use several, as of
+// configLogKey identifies a register in one Registers. A query may use several, as of
 // different instants.
-type registerKey struct {
-	registers *Registers
-	name      string
+type configLogKey struct {
+	configLogs *ConfigLogs
+	name       string
 }
 
-// WithRegisterCache returns a context in which [Registers.Recent] reads each register at
+// WithConfigLogCache returns a context in which [Registers.Recent] reads each register at
 // most once a second. A context that has such a cache keeps it.
-func WithRegisterCache(ctx context.Context) context.Context {
-	if _, ok := ctx.Value(registerCacheKey{}).(*registerCache); ok {
+func WithConfigLogCache(ctx context.Context) context.Context {
+	if _, ok := ctx.Value(configLogCacheKey{}).(*configLogCache); ok {
 		return ctx
 	}
-	return context.WithValue(ctx, registerCacheKey{}, new(registerCache))
+	return context.WithValue(ctx, configLogCacheKey{}, new(configLogCache))
 }
 
 // PinEpoch records that the caller of a request was let in under a register. In a context from
-// [WithRegisterCache], a later command then fails with store.ErrUnavailable if an epoch has begun
+// [WithConfigLogCache], a later command then fails with store.ErrUnavailable if an epoch has begun
 // that ends sessions and suspends tokens.
-func (rs *Registers) PinEpoch(ctx context.Context, state *register.State) {
-	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+func (rs *ConfigLogs) PinEpoch(ctx context.Context, state *configlog.State) {
+	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok {
 		return
 	}
 
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
-	key := registerKey{rs, state.District}
-	isPinned := slices.ContainsFunc(cache.pins, func(pin epochPin) bool { return pin.registerKey == key })
+	key := configLogKey{rs, state.District}
+	isPinned := slices.ContainsFunc(cache.pins, func(pin epochPin) bool { return pin.configLogKey == key })
 	if !isPinned {
-		cache.pins = append(cache.pins, epochPin{registerKey: key, epoch: state.LastSignOut().ID})
+		cache.pins = append(cache.pins, epochPin{configLogKey: key, epoch: state.LastSignOut().ID})
 	}
 }
 
 // CheckPins fails if an epoch that ends sessions has begun in a district since [Registers.PinEpoch] was called for it.
 // It judges by known, the register on which a decision rests, and by the cached registers of other districts.
-func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err error) {
-	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+func (rs *ConfigLogs) CheckPins(ctx context.Context, known *configlog.State) (err error) {
+	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok { // pins are kept in the cache, so a context without one has none
 		return nil
 	}
@@ -93,7 +93,7 @@ func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err 
 	cache.mu.Unlock()
 
 	for _, pin := range pins {
-		if pin.registers != rs { // the pin is of another node, as in a trial run
+		if pin.configLogs != rs { // the pin is of another node, as in a trial run
 			continue
 		}
 
@@ -113,14 +113,14 @@ func (rs *Registers) CheckPins(ctx context.Context, known *register.State) (err 
 	return nil
 }
 
-// Recent is Refresh for queries and other callers that can do with a slightly older state: see [WithRegisterCache].
-func (rs *Registers) Recent(ctx context.Context, name string) (*register.State, error) {
-	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+// Recent is Refresh for queries and other callers that can do with a slightly older state: see [WithConfigLogCache].
+func (rs *ConfigLogs) Recent(ctx context.Context, name string) (*configlog.State, error) {
+	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok {
 		return rs.refreshIfExpired(ctx, name)
 	}
 
-	key := registerKey{rs, name}
+	key := configLogKey{rs, name}
 	if cache.isFresh(key) {
 		return rs.Get(ctx, name)
 	}
@@ -135,7 +135,7 @@ func (rs *Registers) Recent(ctx context.Context, name string) (*register.State, 
 
 // refreshIfExpired is Refresh, unless a read began less than ttl ago. It still returns every record whose
 // Append has returned, if that Append waited for ttl.
-func (rs *Registers) refreshIfExpired(ctx context.Context, name string) (*register.State, error) {
+func (rs *ConfigLogs) refreshIfExpired(ctx context.Context, name string) (*configlog.State, error) {
 	if at, ok := rs.readAt.Load(name); ok && time.Since(at.(time.Time)) < rs.ttl {
 		return rs.Get(ctx, name)
 	}
@@ -154,8 +154,8 @@ func (rs *Registers) refreshIfExpired(ctx context.Context, name string) (*regist
 
 // NoteCurrent records for Recent which cached registers are complete, so that the same query need
 // not read them.
-func (rs *Registers) NoteCurrent(ctx context.Context, all []store.District) {
-	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+func (rs *ConfigLogs) NoteCurrent(ctx context.Context, all []store.District) {
+	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok {
 		return
 	}
@@ -163,8 +163,8 @@ func (rs *Registers) NoteCurrent(ctx context.Context, all []store.District) {
 	rs.mu.RLock()
 	defer rs.mu.RUnlock()
 	for _, district := range all {
-		if state := rs.known[district.Name]; state != nil && state.Position >= district.Register {
-			cache.noteRead(registerKey{rs, district.Name})
+		if state := rs.known[district.Name]; state != nil && state.Position >= district.ConfigLog {
+			cache.noteRead(configLogKey{rs, district.Name})
 		}
 	}
 }

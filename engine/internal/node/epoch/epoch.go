@@ -11,12 +11,12 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -25,7 +25,7 @@ import (
 //
 // While the clock is untrusted, nobody knows which day's numbers to mark. The epochs are then dated at the trusted
 // instant, so that their other effects, such as ending sessions, need not wait. Others follow when it is trusted again.
-func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register.Epoch, names ...string) error {
+func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configlog.Epoch, names ...string) error {
 	now, isUntrusted, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err
@@ -52,7 +52,7 @@ func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register
 			district: districts[i].Name,
 			epoch:    epoch,
 			now:      now,
-			isNeeded: func(state *register.State) bool { return lacksEpoch(state, epoch) },
+			isNeeded: func(state *configlog.State) bool { return lacksEpoch(state, epoch) },
 		})
 		if err != nil {
 			errs.Add(err)
@@ -84,11 +84,11 @@ func (k *Keeper) beginEpochs(ctx context.Context, db store.Store, epoch register
 
 // lacksEpoch reports whether a district must still begin an epoch. Several nodes may detect the same occasion, and only
 // the first of them begins one.
-func lacksEpoch(state *register.State, epoch register.Epoch) bool {
+func lacksEpoch(state *configlog.State, epoch configlog.Epoch) bool {
 	if state.HasLeft() && !opensDistrict(epoch.Cause) {
 		return false
 	}
-	if epoch.Cause == register.Promoted {
+	if epoch.Cause == configlog.Promoted {
 		return state.Epoch().Occasion != epoch.Occasion
 	}
 
@@ -97,7 +97,7 @@ func lacksEpoch(state *register.State, epoch register.Epoch) bool {
 }
 
 // opensDistrict reports whether a cause is one for a district that has left.
-func opensDistrict(c register.Cause) bool { return c == register.Joined || c == register.Reopened }
+func opensDistrict(c configlog.Cause) bool { return c == configlog.Joined || c == configlog.Reopened }
 
 // untrustedClockOccasion is the Occasion of an epoch that begins while the clock is in doubt.
 const untrustedClockOccasion = "untrusted-clock"
@@ -107,7 +107,7 @@ const maxParallelEpochs = 4
 
 // instantIn returns the instant at which to date a record of db. It reads nothing but db, because the
 // node's own store may be closed.
-func (k *Keeper) instantIn(ctx context.Context, db store.Store) (now time.Time, isUntrusted bool, err error) {
+func (k *Tracker) instantIn(ctx context.Context, db store.Store) (now time.Time, isUntrusted bool, err error) {
 	now, err = k.clock.Of(db).Now(ctx)
 	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
 		return untrusted.Trusted, true, nil
@@ -117,14 +117,14 @@ func (k *Keeper) instantIn(ctx context.Context, db store.Store) (now time.Time, 
 
 // Begin begins an epoch in a district, and returns its register. A district that has left does not leave again. The
 // node's caches stay valid.
-func (k *Keeper) Begin(ctx context.Context, district string, cause register.Cause) (*register.State, error) {
+func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Cause) (*configlog.State, error) {
 	now, err := k.clock.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	// A district that is created later may have to inherit the epoch, but [Keeper.Inherited] ignores one that has left.
-	if cause != register.Left {
+	if cause != configlog.Left {
 		if err := kv.Restore.Put(ctx, k.store, kv.WholeStore, inheritableItem, true); err != nil {
 			return nil, err
 		}
@@ -132,11 +132,11 @@ func (k *Keeper) Begin(ctx context.Context, district string, cause register.Caus
 
 	return k.beginEpoch(ctx, k.store, k.machines, epochRequest{
 		district: district,
-		epoch:    register.Epoch{Cause: cause},
+		epoch:    configlog.Epoch{Cause: cause},
 		now:      now,
-		isNeeded: func(state *register.State) bool {
+		isNeeded: func(state *configlog.State) bool {
 			// A move that is repeated after an interruption finds the district closed, and must add no second record.
-			leavesAgain := cause == register.Left && state.HasLeft()
+			leavesAgain := cause == configlog.Left && state.HasLeft()
 			return !leavesAgain
 		},
 	})
@@ -145,24 +145,24 @@ func (k *Keeper) Begin(ctx context.Context, district string, cause register.Caus
 // epochRequest asks for an epoch in one district.
 type epochRequest struct {
 	district string
-	epoch    register.Epoch // has the cause, and Since and Occasion if they are known
+	epoch    configlog.Epoch // has the cause, and Since and Occasion if they are known
 	now      time.Time
 	// isNeeded is asked before each attempt, because another node may have begun the epoch meanwhile.
-	isNeeded func(*register.State) bool
+	isNeeded func(*configlog.State) bool
 }
 
 // beginEpoch completes the requested epoch and appends it to the district's register in db, if that needs one. It
 // returns the register. It uses no cached register, which might belong to the lost history.
-func (k *Keeper) beginEpoch(
+func (k *Tracker) beginEpoch(
 	ctx context.Context, db store.Store, machines *catalogue.Machines, req epochRequest,
-) (*register.State, error) {
+) (*configlog.State, error) {
 	district := req.district
 	epoch := req.epoch
-	registers := directory.NewRegisters(db, 0)
+	configLogs := directory.NewConfigLogs(db, 0)
 	conflicts := map[int64]int{} // by the position that was read
 
 	for range 1 + concurrent.Retries {
-		state, err := registers.Refresh(ctx, district)
+		state, err := configLogs.Refresh(ctx, district)
 		if err != nil {
 			return nil, err
 		}
@@ -185,12 +185,12 @@ func (k *Keeper) beginEpoch(
 		epoch.Since = calendar.Later(epoch.Since, end.Last)
 		// An approval confirms that this database is the one in use, and the district sends nothing until then. After a
 		// promotion nothing is known to be missing, and a district that leaves sends nothing from here anyway.
-		epoch.NeedsApproval = epoch.Cause != register.Promoted && epoch.Cause != register.Left
+		epoch.NeedsApproval = epoch.Cause != configlog.Promoted && epoch.Cause != configlog.Left
 		epoch.LastNumber = lastNumber(ctx, db, machines, end)
 		reconcileWithLast(&epoch, state)
 
 		// The last entry may be ahead of this node's clock, and the epoch must not be dated before what it follows.
-		next, err := appendEpoch(ctx, registers, state, epoch, calendar.Later(req.now, end.Last))
+		next, err := appendEpoch(ctx, configLogs, state, epoch, calendar.Later(req.now, end.Last))
 		switch {
 		case errors.Is(err, store.ErrConflict):
 			// A conflict with another writer makes the next attempt read a longer register. If every attempt conflicts
@@ -212,9 +212,9 @@ func (k *Keeper) beginEpoch(
 
 // reconcileWithLast corrects the cause of a new epoch, and what it says has survived, in the light of the district's
 // last epoch.
-func reconcileWithLast(epoch *register.Epoch, state *register.State) {
+func reconcileWithLast(epoch *configlog.Epoch, state *configlog.State) {
 	last := state.Epoch()
-	followsPromotion := last.Cause == register.Promoted
+	followsPromotion := last.Cause == configlog.Promoted
 	nothingWrittenSince := last.Position == epoch.Position && last.Record == state.Position
 
 	switch {
@@ -223,7 +223,7 @@ func reconcileWithLast(epoch *register.Epoch, state *register.State) {
 		// promotion is not lost.
 		epoch.Since = last.Since
 		epoch.LastNumber = last.LastNumber
-	case followsPromotion && epoch.Cause == register.Declared && nothingWrittenSince:
+	case followsPromotion && epoch.Cause == configlog.Declared && nothingWrittenSince:
 		// The operator declares a restore that looked like a promotion, so the loss dates from that. A loss must be
 		// declared before anything else is written, so a promotion that was followed by work is not taken for the same
 		// event. With nothing written since, the last number that was just read is still right.
@@ -232,28 +232,28 @@ func reconcileWithLast(epoch *register.Epoch, state *register.State) {
 		// A restore of named districts is taken for a move, but a district that really moves is closed in its backup.
 		// This one is open, so the backup is an ordinary one, and later work may be lost. The exception is a district
 		// that was opened while the clock was untrusted, and now gets its second epoch.
-		epoch.Cause = register.Restored
-	case state.HasLeft() && (epoch.Cause == register.Declared || epoch.Cause == register.Reopened):
+		epoch.Cause = configlog.Restored
+	case state.HasLeft() && (epoch.Cause == configlog.Declared || epoch.Cause == configlog.Reopened):
 		// The district opens again where it had left, because the operator has named it in a declaration, or the backup
 		// of its move has been restored here. What it did elsewhere since then is lost.
-		epoch.Cause = register.Reopened
+		epoch.Cause = configlog.Reopened
 		epoch.Since = last.At
 	}
 }
 
 // appendEpoch appends the records of an epoch to the register that ends at state, and returns the new state.
 func appendEpoch(
-	ctx context.Context, registers *directory.Registers, state *register.State, epoch register.Epoch, at time.Time,
-) (*register.State, error) {
-	records, err := state.RecordsForEpoch(epoch, register.CommandLine, at)
+	ctx context.Context, configLogs *directory.ConfigLogs, state *configlog.State, epoch configlog.Epoch, at time.Time,
+) (*configlog.State, error) {
+	records, err := state.RecordsForEpoch(epoch, configlog.CommandLine, at)
 	if err != nil {
 		return nil, err
 	}
-	return registers.Append(ctx, state, records)
+	return configLogs.Append(ctx, state, records)
 }
 
 // activate puts the epoch that was just appended to a register into force, and tells the guard.
-func (k *Keeper) activate(ctx context.Context, db store.Store, state *register.State) error {
+func (k *Tracker) activate(ctx context.Context, db store.Store, state *configlog.State) error {
 	// A record counts only after its instant, and a virtual clock does not get there by itself.
 	if k.clock.IsVirtual() {
 		if err := db.Advance(ctx, state.At.Add(calendar.Tick)); err != nil {
@@ -274,20 +274,20 @@ const inheritableItem = "inheritable"
 // lost work within a day, the new one may have existed in the lost time and issued today's numbers. If they all await
 // approval, the database may be a copy for testing, and the new district must send nothing either.
 // Districts that have left or cannot be read do not count.
-func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, error) {
+func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch, error) {
 	// The item is set when an epoch begins that a new district may have to inherit. Without it the search is skipped.
 	_, mayInherit, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem)
 	if err != nil {
-		return register.Epoch{}, err
+		return configlog.Epoch{}, err
 	}
 	if !mayInherit {
-		return register.Epoch{}, nil
+		return configlog.Epoch{}, nil
 	}
 
 	// One district that cannot be read must not keep other districts from being created.
 	districts, err := k.districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
-		return register.Epoch{}, err
+		return configlog.Epoch{}, err
 	}
 
 	model := "" // the district whose epoch is copied
@@ -308,31 +308,31 @@ func (k *Keeper) Inherited(ctx context.Context, now time.Time) (register.Epoch, 
 		allLostLately = allLostLately && now.Sub(meta.LastLoss) < 24*time.Hour
 		allAwaitApproval = allAwaitApproval && !meta.UnapprovedSince.IsZero()
 		if !allLostLately && !allAwaitApproval { // nothing is left to inherit, so spare later districts this search
-			return register.Epoch{}, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
+			return configlog.Epoch{}, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
 		}
 	}
 	if model == "" { // there is no other district, or all have left or cannot be read
-		return register.Epoch{}, nil
+		return configlog.Epoch{}, nil
 	}
 
-	state, err := k.registers.Peek(ctx, model)
+	state, err := k.configLogs.Peek(ctx, model)
 	if err != nil {
-		return register.Epoch{}, err
+		return configlog.Epoch{}, err
 	}
 	// After a recent loss, the new district copies that loss, so that its numbers are kept apart from the lost ones.
 	// Otherwise all districts await approval, and it copies the last epoch that ended sessions.
 	original := state.LastSignOut()
 	if allLostLately {
-		original = state.LossBefore(register.EndOfLog)
+		original = state.LossBefore(configlog.EndOfLog)
 	}
 
 	cause := original.Cause
 	// The last loss may be a promotion that followed a restore which is still unapproved. AwaitsApproval passes over
 	// promotions, so the copy is recorded as a restore, or the new district would be free to send.
-	if cause == register.Promoted && allAwaitApproval {
-		cause = register.Restored
+	if cause == configlog.Promoted && allAwaitApproval {
+		cause = configlog.Restored
 	}
-	return register.Epoch{
+	return configlog.Epoch{
 		ID:            record.RandomID(),
 		Cause:         cause,
 		Since:         original.Since,

@@ -5,19 +5,19 @@ import (
 	"errors"
 	"time"
 
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // ReadRestoreItem returns the epoch that a backup must begin, or ErrNotFound. If its cause is
 // Left, the backup is a district on its way, which stays closed until it is restored.
-func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (register.Epoch, error) {
+func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (configlog.Epoch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 
-	epoch, found, err := kv.Get[register.Epoch](ctx, db, kv.Restore, kv.WholeStore, "")
+	epoch, found, err := kv.Get[configlog.Epoch](ctx, db, kv.Restore, kv.WholeStore, "")
 	if err != nil {
 		return epoch, err
 	}
@@ -28,14 +28,14 @@ func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (r
 }
 
 // WriteRestoreItem makes the next writer of a store begin an epoch in every district.
-func WriteRestoreItem(ctx context.Context, db store.Items, e register.Epoch) error {
+func WriteRestoreItem(ctx context.Context, db store.Items, e configlog.Epoch) error {
 	e.Occasion = record.RandomID()
 	return kv.Restore.Put(ctx, db, kv.WholeStore, "", e)
 }
 
 // finishRestore begins the epochs of a backup that has not been written to yet. If it is
 // interrupted, the item stays and the next process goes on.
-func (k *Keeper) finishRestore(ctx context.Context) error {
+func (k *Tracker) finishRestore(ctx context.Context) error {
 	k.restoring.Lock()
 	defer k.restoring.Unlock()
 
@@ -49,12 +49,12 @@ func (k *Keeper) finishRestore(ctx context.Context) error {
 }
 
 // actOnRestoreItem begins the epochs that the restore item asks for. It returns store.ErrNotFound without an item.
-func (k *Keeper) actOnRestoreItem(ctx context.Context) error {
+func (k *Tracker) actOnRestoreItem(ctx context.Context) error {
 	epoch, err := ReadRestoreItem(ctx, k.store, time.Minute)
 	if err != nil {
 		return err
 	}
-	if epoch.Cause == register.Left {
+	if epoch.Cause == configlog.Left {
 		return nil // the district is on its way to another database, and stays closed
 	}
 
@@ -65,7 +65,7 @@ func (k *Keeper) actOnRestoreItem(ctx context.Context) error {
 }
 
 // FinishOwedRestore begins the epochs that had to wait while the clock was in doubt. Without any, it asks no store.
-func (k *Keeper) FinishOwedRestore(ctx context.Context) error {
+func (k *Tracker) FinishOwedRestore(ctx context.Context) error {
 	if !k.isOwed.Load() {
 		return nil
 	}
@@ -73,12 +73,12 @@ func (k *Keeper) FinishOwedRestore(ctx context.Context) error {
 }
 
 // BeginRestored begins an epoch in the districts that a restore has just written: the named ones, or all.
-func (k *Keeper) BeginRestored(ctx context.Context, e register.Epoch, names ...string) error {
+func (k *Tracker) BeginRestored(ctx context.Context, e configlog.Epoch, names ...string) error {
 	return k.beginEpochs(ctx, k.store, e, names...)
 }
 
 // AfterRestore makes the node start afresh once a backup has been restored into its store.
-func (k *Keeper) AfterRestore(ctx context.Context) error {
+func (k *Tracker) AfterRestore(ctx context.Context) error {
 	k.clearCaches()
 	k.clock.Distrust() // an old backup looks like long downtime
 	return k.finishRestore(ctx)

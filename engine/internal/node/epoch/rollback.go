@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/health"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -25,12 +25,12 @@ const (
 
 // highWaterMark is a position that a district's log has reached, and the register at that time.
 type highWaterMark struct {
-	log      int64
-	register *register.State
+	log       int64
+	configLog *configlog.State
 }
 
 // reconnect implements [store.Reconnect]. It begins the epochs that a restarted or replaced server calls for.
-func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rewind) error {
+func (k *Tracker) reconnect(ctx context.Context, db store.Store, rewind store.Rewind) error {
 	// Background work may hold what it has read from a lost history, and must not write that to this server.
 	k.stopWork()
 
@@ -49,7 +49,7 @@ func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rew
 	if err != nil {
 		return err
 	}
-	epoch := register.Epoch{Cause: cause, Since: rewind.Since, Occasion: rewind.Occasion}
+	epoch := configlog.Epoch{Cause: cause, Since: rewind.Since, Occasion: rewind.Occasion}
 	if err := k.beginEpochs(ctx, db, epoch); err != nil {
 		return err // keep the high-water marks and the caches, because the next call needs them
 	}
@@ -62,9 +62,9 @@ func (k *Keeper) reconnect(ctx context.Context, db store.Store, rewind store.Rew
 
 // causeOf returns the cause of the epochs for a rewind: the database is a copy, or a standby has taken over with or
 // without all that this node has seen.
-func (k *Keeper) causeOf(ctx context.Context, db store.Store, rewind store.Rewind) (register.Cause, error) {
+func (k *Tracker) causeOf(ctx context.Context, db store.Store, rewind store.Rewind) (configlog.Cause, error) {
 	if rewind.IsCopy {
-		return register.Restored, nil
+		return configlog.Restored, nil
 	}
 
 	lost, err := k.losses(ctx, db, true)
@@ -72,20 +72,20 @@ func (k *Keeper) causeOf(ctx context.Context, db store.Store, rewind store.Rewin
 		return "", err
 	}
 	if len(lost) > 0 {
-		return register.FailedOver, nil
+		return configlog.FailedOver, nil
 	}
-	return register.Promoted, nil
+	return configlog.Promoted, nil
 }
 
 // LastSeen returns the furthest position that the node has seen in a district's log.
-func (k *Keeper) LastSeen(district string) int64 {
+func (k *Tracker) LastSeen(district string) int64 {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.seen[district].log
 }
 
 // see records that a district's log has reached a position.
-func (k *Keeper) see(state *register.State, position int64) {
+func (k *Tracker) see(state *configlog.State, position int64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -93,12 +93,12 @@ func (k *Keeper) see(state *register.State, position int64) {
 		k.seen = map[string]highWaterMark{}
 	}
 	if position >= k.seen[state.District].log {
-		k.seen[state.District] = highWaterMark{log: position, register: state}
+		k.seen[state.District] = highWaterMark{log: position, configLog: state}
 	}
 }
 
 // takeHighWaterMarks returns and drops the high-water marks of some districts, or of all if none is named.
-func (k *Keeper) takeHighWaterMarks(districts ...string) map[string]highWaterMark {
+func (k *Tracker) takeHighWaterMarks(districts ...string) map[string]highWaterMark {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -117,7 +117,7 @@ func (k *Keeper) takeHighWaterMarks(districts ...string) map[string]highWaterMar
 }
 
 // compare begins an epoch in each district in which [Keeper.losses] finds a loss, even if others cannot be read.
-func (k *Keeper) compare(ctx context.Context, db store.Store, isThorough bool) error {
+func (k *Tracker) compare(ctx context.Context, db store.Store, isThorough bool) error {
 	lost, err := k.losses(ctx, db, isThorough)
 	for _, known := range lost {
 		err = errors.Join(err, k.handleRollback(ctx, db, known))
@@ -129,12 +129,12 @@ func (k *Keeper) compare(ctx context.Context, db store.Store, isThorough bool) e
 // register as the node knew it then. With isThorough it also looks for those that other nodes have made long enough
 // again, which takes a read of each register. It raises the high-water marks of the other districts whose cached
 // register is as long as the stored one. With an error it still returns the losses that it has found.
-func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (lost []*register.State, err error) {
+func (k *Tracker) losses(ctx context.Context, db store.Store, isThorough bool) (lost []*configlog.State, err error) {
 	// Copy what the node knows before the ends are read, so that none of it can be ahead of them.
 	k.mu.Lock()
 	marks := maps.Clone(k.seen)
 	k.mu.Unlock()
-	cached := k.registers.AllCached()
+	cached := k.configLogs.AllCached()
 	if len(cached) == 0 && len(marks) == 0 { // a node that has seen nothing yet has nothing to compare
 		return nil, nil
 	}
@@ -142,10 +142,10 @@ func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (l
 	// After the first error, here or in isLost, only lengths are compared, which needs no more reads.
 	districts, err := db.Districts(ctx)
 	isLost := func(mark highWaterMark, stored store.District) bool {
-		if mark.register == nil { // the node has no such mark or cached register for this district
+		if mark.configLog == nil { // the node has no such mark or cached register for this district
 			return false
 		}
-		if stored.Register < mark.register.Position || stored.Log < mark.log {
+		if stored.ConfigLog < mark.configLog.Position || stored.Log < mark.log {
 			return true
 		}
 		if err != nil {
@@ -164,11 +164,11 @@ func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (l
 		mark := marks[stored.Name]
 		// The cached register and the high-water mark are recorded at different times, so either may show a loss.
 		switch {
-		case isLost(highWaterMark{register: state}, stored):
+		case isLost(highWaterMark{configLog: state}, stored):
 			lost = append(lost, state)
 		case isLost(mark, stored):
-			lost = append(lost, mark.register)
-		case state != nil && state.Position == stored.Register:
+			lost = append(lost, mark.configLog)
+		case state != nil && state.Position == stored.ConfigLog:
 			// A cached register that is behind will not do. It may lack a promotion that precedes this end of the log,
 			// which isOverwritten would then take for a loss.
 			k.see(state, stored.Log)
@@ -180,8 +180,8 @@ func (k *Keeper) losses(ctx context.Context, db store.Store, isThorough bool) (l
 // isOverwritten reports whether db has another record in the place of the last one that was seen, or has since
 // recorded a promotion which the log survived only up to an earlier position.
 func (mark highWaterMark) isOverwritten(ctx context.Context, db store.Store) (bool, error) {
-	known := mark.register
-	records, err := directory.NewRegisters(db, 0).Records(ctx, known.District, known.Position-1)
+	known := mark.configLog
+	records, err := directory.NewConfigLogs(db, 0).Records(ctx, known.District, known.Position-1)
 	if err != nil {
 		return false, err
 	}
@@ -193,15 +193,15 @@ func (mark highWaterMark) isOverwritten(ctx context.Context, db store.Store) (bo
 	if err != nil {
 		return false, err
 	}
-	return slices.ContainsFunc(current.Epochs(), func(epoch register.Epoch) bool {
-		isLaterPromotion := epoch.Cause == register.Promoted && epoch.Record > known.Position
+	return slices.ContainsFunc(current.Epochs(), func(epoch configlog.Epoch) bool {
+		isLaterPromotion := epoch.Cause == configlog.Promoted && epoch.Record > known.Position
 		return isLaterPromotion && epoch.Position < mark.log
 	}), nil
 }
 
-// CheckRegister is called after a conflict that a change of the case does not explain. If the store no longer has the
-// register on which the decision rested, that history is lost, and CheckRegister begins an epoch.
-func (k *Keeper) CheckRegister(ctx context.Context, known *register.State) error {
+// CheckConfigLog is called after a conflict that a change of the case does not explain. If the store no longer has the
+// register on which the decision rested, that history is lost, and CheckConfigLog begins an epoch.
+func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) error {
 	if k.guard == nil {
 		return nil
 	}
@@ -219,7 +219,7 @@ func (k *Keeper) CheckRegister(ctx context.Context, known *register.State) error
 // CheckPosition records a commit that won at the log positions first to last. before is what LastSeen returned before
 // the commit was sent. If the commit does not lie beyond that, the log has shrunk, and CheckPosition begins an epoch.
 // It only logs a failure, because the commit is durable.
-func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, before, first, last int64) {
+func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, before, first, last int64) {
 	if k.guard == nil {
 		return
 	}
@@ -229,10 +229,10 @@ func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, befor
 	}
 
 	mark := k.takeHighWaterMarks(known.District)[known.District]
-	if mark.register == nil {
+	if mark.configLog == nil {
 		return // a concurrent call has taken the mark, and handles the rollback
 	}
-	if err := k.handleRollback(ctx, k.store, mark.register); err != nil {
+	if err := k.handleRollback(ctx, k.store, mark.configLog); err != nil {
 		health.LogError(ctx, k.log, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
 	}
 }
@@ -242,7 +242,7 @@ func (k *Keeper) CheckPosition(ctx context.Context, known *register.State, befor
 //
 // If that other epoch is a promotion, the standby did lag. It may then lack a revocation in any district, so an epoch
 // that needs approval begins in all that have not left.
-func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *register.State) error {
+func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *configlog.State) error {
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
 	k.stopWork()
 
@@ -254,16 +254,16 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 	}
 
 	// A register without an epoch gives the zero Epoch. known does not list that either, but it is not a new one.
-	isNew := func(epoch register.Epoch) bool {
-		isSame := func(old register.Epoch) bool { return old.ID == epoch.ID }
+	isNew := func(epoch configlog.Epoch) bool {
+		isSame := func(old configlog.Epoch) bool { return old.ID == epoch.ID }
 		return epoch.ID != "" && !slices.ContainsFunc(known.Epochs(), isSame)
 	}
 	state, err := k.beginEpoch(ctx, db, catalogue.New(db), epochRequest{
 		district: known.District,
-		epoch:    register.Epoch{Cause: register.Shrunk},
+		epoch:    configlog.Epoch{Cause: configlog.Shrunk},
 		now:      now,
 		// A district that has moved to another database stays closed, and one with a new epoch needs no second.
-		isNeeded: func(state *register.State) bool { return !state.HasLeft() && !isNew(state.Epoch()) },
+		isNeeded: func(state *configlog.State) bool { return !state.HasLeft() && !isNew(state.Epoch()) },
 	})
 	if err != nil {
 		return err
@@ -272,9 +272,9 @@ func (k *Keeper) handleRollback(ctx context.Context, db store.Store, known *regi
 	// A failover that another node has recorded here may not have reached all districts yet. A promotion needs no
 	// test for being new: after an old one, the call above has begun an epoch, which is then the latest.
 	latest := state.Epoch()
-	isNewFailover := latest.Cause == register.FailedOver && isNew(latest)
-	if latest.Cause == register.Promoted || isNewFailover {
-		failover := register.Epoch{Cause: register.FailedOver, Occasion: latest.Occasion}
+	isNewFailover := latest.Cause == configlog.FailedOver && isNew(latest)
+	if latest.Cause == configlog.Promoted || isNewFailover {
+		failover := configlog.Epoch{Cause: configlog.FailedOver, Occasion: latest.Occasion}
 		if err := k.beginEpochs(ctx, db, failover); err != nil {
 			return err
 		}
@@ -306,7 +306,7 @@ func (db answering) Districts(ctx context.Context, names ...string) ([]store.Dis
 
 // Watch looks for signs of a rollback that neither a commit nor a new connection would show, until ctx ends. It
 // ignores errors, because the scheduler logs that the store does not answer.
-func (k *Keeper) Watch(ctx context.Context, poll time.Duration) {
+func (k *Tracker) Watch(ctx context.Context, poll time.Duration) {
 	server, isServer := k.store.(store.Server)
 	if !isServer {
 		return

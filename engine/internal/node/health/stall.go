@@ -179,7 +179,7 @@ func (m *Monitor) Stalls() []Stall {
 			all[key] = Stall{
 				Work:     key.work,
 				District: key.district,
-				Since:    calendar.Sooner(earlier.Since, now.Add(-age)),
+				Since:    calendar.Earliest(earlier.Since, now.Add(-age)),
 				Last:     now,
 				Err:      cmp.Or(earlier.Err, errUnfinished),
 			}

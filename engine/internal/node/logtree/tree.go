@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/merkle"
 	"github.com/motcua/motcua/engine/internal/record"
@@ -156,7 +156,7 @@ func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, e
 		}
 		// A restored backup has a placeholder without a hash for a lost entry. A seal over it would rule out the repair.
 		if leaf.Hash == [32]byte{} {
-			return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: journal.Missing}
+			return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: canonical.Missing}
 		}
 
 		leaves.Append(leaf.TreeHash())
@@ -166,7 +166,7 @@ func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, e
 	}
 
 	// The log is shorter than the tree.
-	why := journal.Differs("position", start+leaves.Size(), t.size)
+	why := canonical.Differs("position", start+leaves.Size(), t.size)
 	return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: why}
 }
 

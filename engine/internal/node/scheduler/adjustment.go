@@ -7,6 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/history"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/sla"
@@ -15,13 +16,13 @@ import (
 
 // Adjustment is what a change of the register did to a case.
 type Adjustment struct {
-	District     string          // whose log has the case
-	Case, Number string          // the case's id, and the number by which people know it
-	From, To     casefile.Holder // equal if the holder stayed
+	District     string           // whose log has the case
+	Case, Number string           // the case's id, and the number by which people know it
+	From, To     journal.Assignee // equal if the holder stayed
 	// Dues are the running time limits that now fall due at another instant.
 	Dues []MovedDue
-	// Lifted are the time limits that the case had missed, and meets under the corrected calendar.
-	Lifted []MovedDue
+	// Retracted are the time limits that the case had missed, and meets under the corrected calendar.
+	Retracted []MovedDue
 	// IsConfidential reports that the case's procedure version is confidential.
 	IsConfidential bool
 
@@ -30,7 +31,7 @@ type Adjustment struct {
 	// Leave is the new leave of the officer whom the case waits for, or nil.
 	Leave *organisation.Leave
 	// Blocked is a move that nobody can make during that leave, or nil.
-	Blocked *procedure.Move
+	Blocked *procedure.Transition
 	// IsVacant means that the case's unit loses the last officer who may make one of its moves.
 	IsVacant bool
 	// Due is when the case is next due after the change, or zero.
@@ -48,17 +49,17 @@ type MovedDue struct {
 // sets since, so that earlier changes which had not reached the case yet are not put down to the one that it shows.
 // c is the case before the first entry.
 func Adjustments(
-	m *procedure.Machine, row *store.Row, c *casefile.Case, entries []casefile.Entry, since time.Time,
+	m *procedure.Machine, row *store.Row, c *casefile.Case, entries []journal.Entry, since time.Time,
 ) (adjustments []Adjustment) {
-	holder := c.Holder
+	assignee := c.Assignee
 	for i := range entries {
 		entry := &entries[i]
-		previous := holder
-		holder = entry.Holder
+		previous := assignee
+		assignee = entry.Assignee
 
 		// A timer that fires is not the register's doing. A lifted expiry is reported with the entry that caused it.
-		isByRegister := entry.Kind == casefile.Reorganised || entry.Kind == casefile.Recomputed
-		if !isByRegister || entry.At.Before(since) {
+		isByConfigLog := entry.Kind == journal.Reorganised || entry.Kind == journal.Recomputed
+		if !isByConfigLog || entry.At.Before(since) {
 			continue
 		}
 
@@ -67,13 +68,13 @@ func Adjustments(
 			Case:           row.Case.String(),
 			Number:         row.Number.String(),
 			From:           previous,
-			To:             holder,
+			To:             assignee,
 			Dues:           movedDues(m, entry),
-			Lifted:         liftedDues(m, c, entry, entries[i+1:]),
+			Retracted:      retractedDues(m, c, entry, entries[i+1:]),
 			IsConfidential: m.Confidential,
 		}
 		// A case records a new calendar even if that moves none of its due dates, which is nothing to tell people.
-		if a.From != a.To || len(a.Dues) > 0 || len(a.Lifted) > 0 {
+		if a.From != a.To || len(a.Dues) > 0 || len(a.Retracted) > 0 {
 			adjustments = append(adjustments, a)
 		}
 	}
@@ -81,7 +82,7 @@ func Adjustments(
 }
 
 // movedDues returns the dues of running timers that an entry moved from one instant to another.
-func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
+func movedDues(m *procedure.Machine, e *journal.Entry) (dues []MovedDue) {
 	for _, t := range e.TimerChanges {
 		if t.Kind != sla.Recompute || t.Due.Equal(t.OldDue) {
 			continue
@@ -91,49 +92,49 @@ func movedDues(m *procedure.Machine, e *casefile.Entry) (dues []MovedDue) {
 	return dues
 }
 
-// liftedDues returns the dues that an entry moved so far that they are met. For a limit that was still running in c,
+// retractedDues returns the dues that an entry moved so far that they are met. For a limit that was still running in c,
 // that shows in the following entries, which lift its expiry and do not record it again.
-func liftedDues(
-	m *procedure.Machine, c *casefile.Case, e *casefile.Entry, following []casefile.Entry,
+func retractedDues(
+	m *procedure.Machine, c *casefile.Case, e *journal.Entry, following []journal.Entry,
 ) (dues []MovedDue) {
 	for _, change := range e.TimerChanges {
-		if history.EndsLateness(c, &change) || isExpiryLifted(e, &change, following) {
+		if history.EndsLateness(c, &change) || isExpiryRetracted(e, &change, following) {
 			dues = append(dues, movedDue(m, &change))
 		}
 	}
 	return dues
 }
 
-// isExpiryLifted reports whether the expiry of the timer that e changes ends up lifted. The lifts that e causes have
+// isExpiryRetracted reports whether the expiry of the timer that e changes ends up lifted. The lifts that e causes have
 // its instant, so a later entry has another cause. Of those at that instant, the last one about the expiry decides: a
 // due that has moved but is still past is lifted and then expires again, and the case stays late.
-func isExpiryLifted(e *casefile.Entry, change *sla.Change, following []casefile.Entry) (isLifted bool) {
+func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal.Entry) (isRetracted bool) {
 	for i := range following {
 		later := &following[i]
 		deadline := &later.Deadline
 		// A warning, or a wait that has run out, does not make the case late.
-		isAboutExpiry := deadline.Timer == change.Timer && deadline.Class == casefile.Overdue
+		isAboutExpiry := deadline.Timer == change.Timer && deadline.Class == journal.Overdue
 		if !isAboutExpiry || !later.At.Equal(e.At) {
 			continue
 		}
 
 		// A timer may have run several times. A recount is of one finished run. A recomputation is of the current run,
 		// so the lift of a finished run that e recounts too is not put down to it.
-		if change.Kind == sla.Recount && deadline.Run != change.Run {
+		if change.Kind == sla.Recalculate && deadline.Run != change.Run {
 			continue
 		}
 		if change.Kind == sla.Recompute && isRecounted(e, deadline) {
 			continue
 		}
-		isLifted = later.Kind == casefile.Lifted
+		isRetracted = later.Kind == journal.Retracted
 	}
-	return isLifted
+	return isRetracted
 }
 
 // isRecounted reports whether an entry recounts the finished run of a deadline.
-func isRecounted(e *casefile.Entry, d *casefile.DeadlineEvent) bool {
+func isRecounted(e *journal.Entry, d *journal.DeadlineEvent) bool {
 	return slices.ContainsFunc(e.TimerChanges, func(t sla.Change) bool {
-		return t.Kind == sla.Recount && t.Timer == d.Timer && t.Run == d.Run
+		return t.Kind == sla.Recalculate && t.Timer == d.Timer && t.Run == d.Run
 	})
 }
 

@@ -9,17 +9,19 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // openChild opens a child that msg requests. A request, whose procedure is derived from the parent's, is opened when it
 // arrives or never; see [Courier.openRequest]. A child with a written procedure may wait; see [Courier.openWritten].
-func (co *Courier) openChild(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+func (co *Relay) openChild(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	if !isRequest(req.Procedure) {
 		return co.openOrDefer(ctx, msg, req)
 	}
@@ -48,7 +50,7 @@ var errDeclined = errors.New("the district does not take this request")
 // openRequest opens a request at the instant of its arrival. It returns errDeclined if the request goes to another
 // district that has left this database, or did not consent at that instant. The opening itself is refused if the
 // district has no unit for the request, or for one of its steps.
-func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key) error {
+func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.ChildRequest, child store.Key) error {
 	arrived, err := co.arrivalOf(ctx, msg)
 	if err != nil {
 		return err
@@ -57,7 +59,7 @@ func (co *Courier) openRequest(ctx context.Context, msg *Message, req *casefile.
 		return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: arrived})
 	}
 
-	read := co.registerReader()
+	read := co.configLogReader()
 	asked, err := read(ctx, req.District)
 	if err != nil {
 		return err
@@ -81,7 +83,7 @@ const promptDelivery = time.Hour
 // arrivalOf returns the instant from which an office has the request that msg makes. That is the instant of msg, unless
 // an outage has held it up. The office's time then begins now, or it could be late with, or be taken to agree to,
 // something that it has never seen. A query delivers at once, and the jump of a virtual clock is no outage.
-func (co *Courier) arrivalOf(ctx context.Context, msg *Message) (time.Time, error) {
+func (co *Relay) arrivalOf(ctx context.Context, msg *Message) (time.Time, error) {
 	if co.instantDelivery || co.clock.IsVirtual() {
 		return msg.Entry.At, nil
 	}
@@ -97,7 +99,7 @@ func (co *Courier) arrivalOf(ctx context.Context, msg *Message) (time.Time, erro
 }
 
 // caseExists reports whether a case has been opened.
-func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) {
+func (co *Relay) caseExists(ctx context.Context, key store.Key) (bool, error) {
 	if _, err := co.cases.CaseRow(ctx, key); err != nil {
 		return false, ignoreNotFound(err)
 	}
@@ -107,8 +109,8 @@ func (co *Courier) caseExists(ctx context.Context, key store.Key) (bool, error) 
 // handleUnopenedRequest handles a failure to open a request. If the request is still missing and the failure is taken
 // to be permanent, the parent is told that it is cancelled. Any other failure that leaves it missing is returned, so
 // that the opening is tried again.
-func (co *Courier) handleUnopenedRequest(
-	ctx context.Context, msg *Message, req *casefile.ChildRequest, child store.Key, failure error,
+func (co *Relay) handleUnopenedRequest(
+	ctx context.Context, msg *Message, req *journal.ChildRequest, child store.Key, failure error,
 ) error {
 	exists, err := co.checkFailedOpening(ctx, msg.From, child, failure)
 	if err != nil {
@@ -118,17 +120,17 @@ func (co *Courier) handleUnopenedRequest(
 		return nil
 	}
 
-	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
+	end := &decider.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
 	// If a request is marked as declined, the parent's own desk may act for the office that was asked. A request with
 	// AtDesk was meant for that desk already, so there is nobody left to fall back on.
 	end.IsDeclined = req.AtDesk == ""
-	cmd := &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
+	cmd := &decider.Command{Event: journal.EventChildEnded, Actor: journal.Engine, End: end}
 	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
 }
 
 // checkFailedOpening reports whether a child exists although its opening failed: the result was lost, or another
 // process opened it. Otherwise it returns the failure if another attempt may succeed, and else only logs it.
-func (co *Courier) checkFailedOpening(ctx context.Context, parent, child store.Key, failure error) (bool, error) {
+func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key, failure error) (bool, error) {
 	exists, err := co.caseExists(ctx, child)
 	if err != nil {
 		return false, err
@@ -151,8 +153,8 @@ func (co *Courier) checkFailedOpening(ctx context.Context, parent, child store.K
 
 // createChild executes the opening of a child. opening has its key, its time and, for a written procedure, its
 // version. A refusal is returned as the error.
-func (co *Courier) createChild(
-	ctx context.Context, parentKey store.Key, req *casefile.ChildRequest, opening txn.Target,
+func (co *Relay) createChild(
+	ctx context.Context, parentKey store.Key, req *journal.ChildRequest, opening txn.Target,
 ) error {
 	parent, err := co.cases.ReadCase(ctx, parentKey)
 	if err != nil {
@@ -169,11 +171,11 @@ func (co *Courier) createChild(
 	if err != nil {
 		return err
 	}
-	askers, err := co.registerReader().AskersOf(ctx, parentKey.District, req, opening.At)
+	askers, err := co.configLogReader().AskersOf(ctx, parentKey.District, req, opening.At)
 	if err != nil {
 		return err
 	}
-	state, err := co.registers.Recent(ctx, parentKey.District)
+	state, err := co.configLogs.Recent(ctx, parentKey.District)
 	if err != nil {
 		return err
 	}
@@ -182,14 +184,14 @@ func (co *Courier) createChild(
 	// so the number gets a mark if the parent is older than that loss.
 	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
 	number := parent.Number.Part(nth)
-	number.Series += state.LossBefore(register.EndOfLog).ChildMark(parent.Case.Opened)
+	number.Series += state.LossBefore(configlog.EndOfLog).ChildMark(parent.Case.Opened)
 
 	child := &casefile.Case{
 		ID:          req.ID,
 		District:    req.District,
 		Applicant:   parent.Case.Applicant,
-		Predecessor: casefile.Predecessor{Excluded: req.Excluded},
-		Parent:      casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
+		Predecessor: journal.Predecessor{Excluded: req.Excluded},
+		Parent:      journal.CaseRef{Case: parent.Case.ID, District: parentKey.District},
 		Askers:      askers,
 		Limit:       req.Limit,
 		Balance:     req.Balance,
@@ -210,9 +212,9 @@ func (co *Courier) createChild(
 		}
 	}
 
-	cmd := &casefile.Command{
-		Event:     casefile.EventOpen,
-		Actor:     casefile.Parent,
+	cmd := &decider.Command{
+		Event:     journal.EventOpen,
+		Actor:     journal.Parent,
 		Unit:      req.Unit,
 		Documents: req.Documents,
 		Classes:   req.Classes,
@@ -221,7 +223,7 @@ func (co *Courier) createChild(
 		cmd.Inputs = append(cmd.Inputs, req.Data[i].Input())
 	}
 	if place := placeOfWritten(req); place != "" {
-		cmd.Classes, err = co.registerReader().ClassesOf(ctx, place, opening.At)
+		cmd.Classes, err = co.configLogReader().ClassesOf(ctx, place, opening.At)
 		if err != nil {
 			return err
 		}
@@ -239,14 +241,14 @@ func (co *Courier) createChild(
 
 // placeOfWritten returns the place that a child with a written procedure is given, or "". Such a child records the
 // classes of that district, whereas a request has those of its case.
-func placeOfWritten(req *casefile.ChildRequest) string {
+func placeOfWritten(req *journal.ChildRequest) string {
 	if isRequest(req.Procedure) {
 		return ""
 	}
 
-	for _, datum := range req.Data {
-		if datum.Name == procedure.Place && datum.Value.Type == procedure.District {
-			return datum.Value.Text
+	for _, fieldValue := range req.Data {
+		if fieldValue.Name == procedure.Place && fieldValue.Value.Type == procedure.District {
+			return fieldValue.Value.Text
 		}
 	}
 	return ""
@@ -254,20 +256,20 @@ func placeOfWritten(req *casefile.ChildRequest) string {
 
 // notifyChild tells a child that its parent has ended or no longer needs it, was reopened, or has suspended, resumed or
 // extended it. It does nothing if the child was never opened.
-func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefile.ChildNotice) error {
+func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.ChildNotice) error {
 	child, err := record.RelativeKey(msg.From, notice.District, notice.ID)
 	if err != nil {
 		return err
 	}
 
-	cmd := &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent, Sender: msg.sender()}
+	cmd := &decider.Command{Event: journal.EventParentEnded, Actor: journal.Parent, Sender: msg.sender()}
 	switch {
 	case notice.Change != "":
 		cmd.Event = string(notice.Change)
 		cmd.SentAt = record.SentAt(&msg.Entry, notice.Change)
 		cmd.Request.Due = msg.Entry.Request.Due
 	case notice.Reopens:
-		cmd.Event = casefile.EventParentReopened
+		cmd.Event = journal.EventParentReopened
 		if err := co.cases.Send(ctx, child, cmd, msg.Entry.At, nil); err != nil {
 			return ignoreNotFound(err)
 		}
@@ -286,7 +288,7 @@ func (co *Courier) notifyChild(ctx context.Context, msg *Message, notice *casefi
 
 // notifyParent tells the parent of msg's case how the case ended, that it was reopened, or how it reacted to the
 // parent's end. It reports false if the case has no parent, or if msg is a move whose ending has been undone since.
-func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
+func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if errors.Is(err, store.ErrCorrupt) && co.hasNoParent(ctx, msg.From) { // the entry need not wait for a repair
 		return false, nil
@@ -304,18 +306,18 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 	}
 
 	entry := &msg.Entry
-	cmd := &casefile.Command{Actor: casefile.Engine, Sender: msg.sender()}
+	cmd := &decider.Command{Actor: journal.Engine, Sender: msg.sender()}
 	var private []store.PrivateValue
 	switch {
-	case entry.Kind == casefile.Reopened:
-		cmd.Event = casefile.EventChildReopened
-	case entry.Kind == casefile.Moved && entry.Seq != child.EndingSeq():
+	case entry.Kind == journal.Reopened:
+		cmd.Event = journal.EventChildReopened
+	case entry.Kind == journal.Moved && entry.Seq != child.EndingSeq():
 		// A move comes here only if it ended the case, and a reopening has undone that ending already. childEndOf
 		// reads the child as it is now, so it could report the wrong outcome. The kind is tested because EndingSeq is
 		// 0 for a child that ended at its opening, and the parent must learn of that ending.
 		return false, nil
 	case entry.Outcome != "":
-		cmd.Event = casefile.EventChildEnded
+		cmd.Event = journal.EventChildEnded
 		cmd.End = childEndOf(child, entry)
 		// The parent stores its own copies of the private values that it takes over from the child.
 		private, err = store.PrivateOf(ctx, co.store, msg.From.District, msg.From.Case)
@@ -323,8 +325,8 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 			return false, err
 		}
 	default: // the child was told of its parent's end, and stays open
-		cmd.Event = casefile.EventChildNotified
-		cmd.Reply = &casefile.NoticeReply{Case: child.ID, Event: entry.Child.Event}
+		cmd.Event = journal.EventChildNotified
+		cmd.Reply = &decider.NoticeReply{Case: child.ID, Event: entry.Child.Event}
 	}
 
 	send := func(ctx context.Context) error { return co.cases.Send(ctx, parent, cmd, entry.At, private) }
@@ -332,7 +334,7 @@ func (co *Courier) notifyParent(ctx context.Context, msg *Message) (acted bool, 
 }
 
 // hasNoParent reports whether the number of a case shows that it is no child. It is false if that cannot be read.
-func (co *Courier) hasNoParent(ctx context.Context, key store.Key) bool {
+func (co *Relay) hasNoParent(ctx context.Context, key store.Key) bool {
 	number, err := co.cases.Number(ctx, key)
 	if err != nil {
 		return false
@@ -342,8 +344,8 @@ func (co *Courier) hasNoParent(ctx context.Context, key store.Key) bool {
 }
 
 // childEndOf returns what a parent is told of a child that the entry ending has ended.
-func childEndOf(child *casefile.Case, ending *casefile.Entry) *casefile.ChildEnd {
-	end := &casefile.ChildEnd{
+func childEndOf(child *casefile.Case, ending *journal.Entry) *decider.ChildEnd {
+	end := &decider.ChildEnd{
 		Case:      child.ID,
 		State:     child.State,
 		Outcome:   child.Outcome,
@@ -354,21 +356,21 @@ func childEndOf(child *casefile.Case, ending *casefile.Entry) *casefile.ChildEnd
 		IsSilent:  ending.IsSilence,
 		Followed:  ending.Child.Followed,
 	}
-	if ending.Kind == casefile.Moved && ending.Actor == casefile.Parent {
+	if ending.Kind == journal.Moved && ending.Actor == journal.Parent {
 		end.Event = ending.Event
 	}
 	return end
 }
 
-// passOnCorrection gives the values that msg corrects to the relatives that [casefile.PassOn] names, and reports
+// passOnCorrection gives the values that msg corrects to the relatives that [decider.PassOn] names, and reports
 // whether there are any. A child that was never opened counts, but is sent nothing.
-func (co *Courier) passOnCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
+func (co *Relay) passOnCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return false, err
 	}
 
-	for _, passed := range casefile.PassOn(loaded.Machine, loaded.Case, &msg.Entry) {
+	for _, passed := range decider.PassOn(loaded.Machine, loaded.Case, &msg.Entry) {
 		relative, err := record.RelativeKey(msg.From, passed.To.District, passed.To.Case)
 		if err != nil {
 			return acted, err
@@ -391,7 +393,7 @@ func (co *Courier) passOnCorrection(ctx context.Context, msg *Message) (acted bo
 //
 // A child that is requested later takes the exclusion from its request. A child that fails holds up no other.
 // Repeating the call changes nothing.
-func (co *Courier) PassExclusion(ctx context.Context, from store.Key, e *casefile.Entry) (acted bool, err error) {
+func (co *Relay) PassExclusion(ctx context.Context, from store.Key, e *journal.Entry) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, from)
 	if err != nil {
 		return false, err
@@ -414,8 +416,8 @@ func (co *Courier) PassExclusion(ctx context.Context, from store.Key, e *casefil
 
 // excludeFromChild excludes the officer of e from a child and from its descendants, even if the write to the child
 // fails. It does nothing if the child was never opened.
-func (co *Courier) excludeFromChild(ctx context.Context, child store.Key, e *casefile.Entry) error {
-	cmd := &casefile.Command{Event: casefile.EventExclude, Actor: casefile.Parent, Officer: e.Officer}
+func (co *Relay) excludeFromChild(ctx context.Context, child store.Key, e *journal.Entry) error {
+	cmd := &decider.Command{Event: journal.EventExclude, Actor: journal.Parent, Officer: e.Officer}
 	sendErr := co.cases.Send(ctx, child, cmd, e.At, nil)
 	_, passErr := co.PassExclusion(ctx, child, e)
 	return errors.Join(ignoreNotFound(sendErr), ignoreNotFound(passErr))
@@ -423,7 +425,7 @@ func (co *Courier) excludeFromChild(ctx context.Context, child store.Key, e *cas
 
 // fetchMissedCorrections gives the case that msg reopens the corrections of its relatives, because it has missed those
 // that came while it had ended. It reports whether it sent any.
-func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (acted bool, err error) {
+func (co *Relay) fetchMissedCorrections(ctx context.Context, msg *Message) (acted bool, err error) {
 	reopened, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
 		return false, err
@@ -452,7 +454,7 @@ func (co *Courier) fetchMissedCorrections(ctx context.Context, msg *Message) (ac
 //
 // It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
 // correction that was overtaken would be lost.
-func (co *Courier) sendCorrections(
+func (co *Relay) sendCorrections(
 	ctx context.Context, from, to store.Key, last int64, notBefore time.Time,
 ) (sent bool, err error) {
 	sender, err := co.cases.ReadCase(ctx, from)
@@ -481,7 +483,7 @@ func (co *Courier) sendCorrections(
 	}
 
 	for _, correction := range corrections {
-		for _, passed := range casefile.PassOn(sender.Machine, sender.Case, &correction) {
+		for _, passed := range decider.PassOn(sender.Machine, sender.Case, &correction) {
 			if passed.To.Case != to.Case.String() { // it is meant for another relative
 				continue
 			}
@@ -489,15 +491,15 @@ func (co *Courier) sendCorrections(
 			// A child keeps what it has corrected itself since. A parent has nothing to keep, because it
 			// cannot correct what a child has returned.
 			if passed.To != sender.Case.Parent {
-				passed.Data = slices.DeleteFunc(passed.Data, func(d casefile.Datum) bool {
+				passed.Data = slices.DeleteFunc(passed.Data, func(d journal.FieldValue) bool {
 					return isCorrectedAfter(recipientCorrections, d.Name, correction.At)
 				})
-				passed.Documents = slices.DeleteFunc(passed.Documents, func(d casefile.Document) bool {
+				passed.Documents = slices.DeleteFunc(passed.Documents, func(d journal.Document) bool {
 					return isCorrectedAfter(recipientCorrections, d.Name, correction.At)
 				})
 			}
 
-			cmd := &casefile.Command{Event: casefile.EventCorrect, Actor: casefile.Engine, Passed: &passed}
+			cmd := &decider.Command{Event: journal.EventCorrect, Actor: journal.Engine, Passed: &passed}
 			if err := co.cases.Send(ctx, to, cmd, calendar.Later(correction.At, notBefore), private); err != nil {
 				return sent, err
 			}
@@ -508,9 +510,9 @@ func (co *Courier) sendCorrections(
 }
 
 // corrections returns the Corrected entries of a case, up to the entry last.
-func (co *Courier) corrections(ctx context.Context, k store.Key, last int64) (found []casefile.Entry, err error) {
-	_, err = txn.WalkJournal(ctx, co.store, k, last, func(e *casefile.Entry) error {
-		if e.Kind == casefile.Corrected {
+func (co *Relay) corrections(ctx context.Context, k store.Key, last int64) (found []journal.Entry, err error) {
+	_, err = txn.WalkJournal(ctx, co.store, k, last, func(e *journal.Entry) error {
+		if e.Kind == journal.Corrected {
 			found = append(found, *e)
 		}
 		return nil
@@ -519,14 +521,14 @@ func (co *Courier) corrections(ctx context.Context, k store.Key, last int64) (fo
 }
 
 // isCorrectedAfter reports whether a case has itself corrected a value or a document after an instant.
-func isCorrectedAfter(corrections []casefile.Entry, name string, at time.Time) bool {
-	return slices.ContainsFunc(corrections, func(e casefile.Entry) bool {
+func isCorrectedAfter(corrections []journal.Entry, name string, at time.Time) bool {
+	return slices.ContainsFunc(corrections, func(e journal.Entry) bool {
 		isFromRelative := e.Child.ID != ""
 		if isFromRelative || !e.At.After(at) {
 			return false
 		}
-		hasValue := slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return d.Name == name })
-		hasDocument := slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Name == name })
+		hasValue := slices.ContainsFunc(e.Data, func(d journal.FieldValue) bool { return d.Name == name })
+		hasDocument := slices.ContainsFunc(e.Documents, func(d journal.Document) bool { return d.Name == name })
 		return hasValue || hasDocument
 	})
 }

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -30,7 +30,7 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 	if err != nil {
 		return adjustments, err
 	}
-	if state := s.registers.Cached(district); state != nil {
+	if state := s.configLogs.Cached(district); state != nil {
 		s.districts.SaveMetadata(ctx, state)
 	}
 	return adjustments, nil
@@ -42,7 +42,7 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 func (s *Scheduler) correct(
 	ctx context.Context, w *districtWorker, now time.Time,
 ) (adjustments []Adjustment, err error) {
-	state, err := s.registers.Refresh(ctx, w.district)
+	state, err := s.configLogs.Refresh(ctx, w.district)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (s *Scheduler) correct(
 
 	// The records after state.Changed concern no case.
 	if reader.Value() < state.Changed {
-		adjustments, err = s.applyRegisterChanges(ctx, w, state, now)
+		adjustments, err = s.applyConfigLogChanges(ctx, w, state, now)
 		if err != nil {
 			return adjustments, err
 		}
@@ -78,14 +78,14 @@ func (s *Scheduler) correct(
 	return adjustments, nil
 }
 
-// applyRegisterChanges corrects the cases of a district whose register has changed, and then opens the deferred
+// applyConfigLogChanges corrects the cases of a district whose register has changed, and then opens the deferred
 // children that the district can take now.
-func (s *Scheduler) applyRegisterChanges(
-	ctx context.Context, w *districtWorker, state *register.State, now time.Time,
+func (s *Scheduler) applyConfigLogChanges(
+	ctx context.Context, w *districtWorker, state *configlog.State, now time.Time,
 ) ([]Adjustment, error) {
 	adjustments, err := s.correctCases(ctx, w, state, now)
 	if err == nil {
-		err = s.courier.openDeferredChildren(ctx, w.district)
+		err = s.relay.openDeferredChildren(ctx, w.district)
 	}
 
 	// This district may have joined a province or been merged. Another may consent to it now, and can then open the
@@ -103,7 +103,7 @@ func (s *Scheduler) applyRegisterChanges(
 // CasesToCorrect yields pages of the cases that the register's records after a position may concern: first the open
 // cases, then those of [Scheduler.CasesToRecount]. The sequence ends at the first error.
 func (s *Scheduler) CasesToCorrect(
-	ctx context.Context, state *register.State, after int64,
+	ctx context.Context, state *configlog.State, after int64,
 ) iter.Seq2[[]store.Row, error] {
 	return func(yield func([]store.Row, error) bool) {
 		query := store.Query{District: state.District, Status: store.Open, Limit: txn.PageSize}
@@ -147,7 +147,7 @@ func EachRow(pages iter.Seq2[[]store.Row, error]) iter.Seq2[store.Row, error] {
 // the cases that have an entry on or after the first corrected day, so a closure that is announced in advance yields
 // none. The sequence ends at the first error.
 func (s *Scheduler) CasesToRecount(
-	ctx context.Context, state *register.State, after int64,
+	ctx context.Context, state *configlog.State, after int64,
 ) iter.Seq2[[]store.Row, error] {
 	return func(yield func([]store.Row, error) bool) {
 		since := state.FirstCorrectedDay(after)
@@ -208,7 +208,7 @@ func (s *Scheduler) endedSince(ctx context.Context, district string, since time.
 // correctCases brings the cases of a district up to date with its register. A case that fails does not hold back the
 // others, and the error names the first [concurrent.MaxErrors] of them.
 func (s *Scheduler) correctCases(
-	ctx context.Context, w *districtWorker, state *register.State, now time.Time,
+	ctx context.Context, w *districtWorker, state *configlog.State, now time.Time,
 ) (all []Adjustment, err error) {
 	var caseErrs concurrent.Errors
 	for rows, err := range s.CasesToCorrect(ctx, state, w.correction.Value()) {
@@ -244,14 +244,14 @@ func (s *Scheduler) correctCases(
 
 // correctCase brings a case up to date if the register has changed for it.
 func (s *Scheduler) correctCase(
-	ctx context.Context, read *txn.Read, state *register.State, now time.Time, fence int64,
+	ctx context.Context, read *txn.Read, state *configlog.State, now time.Time, fence int64,
 ) ([]Adjustment, error) {
 	// A damaged case must not hold back the cursor, or every query would go through all open cases. It raises an alert
 	// instead, and follows the register with its first decision after the repair.
 	if read.Err != nil {
 		return nil, nil
 	}
-	if !casefile.IsBehindRegister(state, state.Timeline, read.Case, now) {
+	if !decider.IsBehindConfigLog(state, state.Timeline, read.Case, now) {
 		return nil, nil
 	}
 

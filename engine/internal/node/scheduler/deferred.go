@@ -11,20 +11,20 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/summary"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // openWritten opens a child with a written procedure at the first instant at which its district accepts it, unless it
 // exists. It returns that instant, or zero if the child must wait. Its parent then waits too, because a missing child
 // is no answer.
-func (co *Courier) openWritten(ctx context.Context, msg *Message, req *casefile.ChildRequest) (time.Time, error) {
+func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.ChildRequest) (time.Time, error) {
 	key, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
 		return time.Time{}, err
@@ -45,7 +45,7 @@ func (co *Courier) openWritten(ctx context.Context, msg *Message, req *casefile.
 	// At home the cached register usually lets the child open, which spares a read of the store. Another district's may
 	// lack the withdrawal of its consent.
 	if req.District == msg.From.District {
-		at, err := co.openWhenAccepted(ctx, child, co.registers.Get)
+		at, err := co.openWhenAccepted(ctx, child, co.configLogs.Get)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -61,13 +61,13 @@ func (co *Courier) openWritten(ctx context.Context, msg *Message, req *casefile.
 		}
 		co.CatchUp(ctx, req.District, now)
 	}
-	return co.openWhenAccepted(ctx, child, co.registerReader())
+	return co.openWhenAccepted(ctx, child, co.configLogReader())
 }
 
 // openWhenAccepted is [Courier.openWritten] by the register that read returns. An opening that is refused is tried
 // again after each later change of that register, which may have supplied a missing unit.
-func (co *Courier) openWhenAccepted(
-	ctx context.Context, child *writtenChild, read directory.RegisterReader,
+func (co *Relay) openWhenAccepted(
+	ctx context.Context, child *writtenChild, read directory.ConfigLogReader,
 ) (time.Time, error) {
 	state, err := read(ctx, child.District)
 	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
@@ -109,8 +109,8 @@ func (co *Courier) openWhenAccepted(
 
 // tryOpening opens a child at an instant at which its district accepts it. It reports false if the opening is refused,
 // or misses something that it needs.
-func (co *Courier) tryOpening(
-	ctx context.Context, state *register.State, child *writtenChild, at time.Time,
+func (co *Relay) tryOpening(
+	ctx context.Context, state *configlog.State, child *writtenChild, at time.Time,
 ) (isOpen bool, err error) {
 	version, _, err := co.versionOfWritten(ctx, state, child, at)
 	if err != nil {
@@ -126,8 +126,8 @@ func (co *Courier) tryOpening(
 
 // acceptedFrom returns the first instant, not before from, at which a district accepts a child: it has a version that
 // applies and, unless it is the parent's own, it consents to the parent's. It returns zero if there is none yet.
-func (co *Courier) acceptedFrom(
-	ctx context.Context, state *register.State, child *writtenChild, from time.Time,
+func (co *Relay) acceptedFrom(
+	ctx context.Context, state *configlog.State, child *writtenChild, from time.Time,
 ) (time.Time, error) {
 	asker := child.parentKey.District
 
@@ -141,7 +141,7 @@ func (co *Courier) acceptedFrom(
 			return runsFrom, nil
 		}
 
-		from, err = co.registerReader().ConsentedFrom(ctx, state, asker, runsFrom)
+		from, err = co.configLogReader().ConsentedFrom(ctx, state, asker, runsFrom)
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -152,19 +152,19 @@ func (co *Courier) acceptedFrom(
 	return time.Time{}, nil
 }
 
-// registerReader returns how the courier reads the registers that decide whether a child opens. A query may open many
+// configLogReader returns how the courier reads the registers that decide whether a child opens. A query may open many
 // children in memory, and must not read a register for each.
-func (co *Courier) registerReader() directory.RegisterReader {
+func (co *Relay) configLogReader() directory.ConfigLogReader {
 	if co.instantDelivery {
-		return co.registers.Recent
+		return co.configLogs.Recent
 	}
-	return co.registers.Refresh
+	return co.configLogs.Refresh
 }
 
 // firstAcceptance goes through the changes of a register from the instant at, and returns the first instant at which
 // the district runs a version of the child's procedure that applies. It returns zero if there is none yet.
-func (co *Courier) firstAcceptance(
-	ctx context.Context, state *register.State, child *writtenChild, at time.Time,
+func (co *Relay) firstAcceptance(
+	ctx context.Context, state *configlog.State, child *writtenChild, at time.Time,
 ) (time.Time, error) {
 	for {
 		version, begins, err := co.versionOfWritten(ctx, state, child, at)
@@ -190,7 +190,7 @@ func (co *Courier) firstAcceptance(
 
 // ifReached returns an instant if it has come. Otherwise it returns zero, and has the deferred
 // children of a district tried again then.
-func (co *Courier) ifReached(ctx context.Context, district string, at time.Time) (time.Time, error) {
+func (co *Relay) ifReached(ctx context.Context, district string, at time.Time) (time.Time, error) {
 	now, err := co.clock.Now(ctx)
 	if err != nil {
 		return time.Time{}, err
@@ -210,7 +210,7 @@ type deferredChild struct {
 }
 
 // openOrDefer opens a child with a written procedure, or else stores an item, so that it is tried again.
-func (co *Courier) openOrDefer(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+func (co *Relay) openOrDefer(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	at, err := co.openWritten(ctx, msg, req)
 	if err != nil {
 		return err
@@ -235,7 +235,7 @@ func (co *Courier) openOrDefer(ctx context.Context, msg *Message, req *casefile.
 
 // openDeferredChildren opens the deferred children that a district can take now, and
 // removes their items.
-func (co *Courier) openDeferredChildren(ctx context.Context, district string) error {
+func (co *Relay) openDeferredChildren(ctx context.Context, district string) error {
 	items, err := kv.Child.Items(ctx, co.store, district)
 	if err != nil {
 		return err
@@ -250,13 +250,13 @@ func (co *Courier) openDeferredChildren(ctx context.Context, district string) er
 }
 
 // openDeferredChild is [Courier.completeDeferred] for an item of [kv.Child].
-func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error {
+func (co *Relay) openDeferredChild(ctx context.Context, item store.Item) error {
 	msg, err := co.readDeferredRequest(ctx, item)
 	if err != nil {
 		return err
 	}
 	requests := msg.Entry.ChildRequests
-	i := slices.IndexFunc(requests, func(req casefile.ChildRequest) bool { return req.ID == item.Name })
+	i := slices.IndexFunc(requests, func(req journal.ChildRequest) bool { return req.ID == item.Name })
 	// A restore of the parent's district may have lost the request but not the item. There is then nothing to open.
 	if i < 0 {
 		return kv.Child.Delete(ctx, co.store, item.District, item.Name)
@@ -266,7 +266,7 @@ func (co *Courier) openDeferredChild(ctx context.Context, item store.Item) error
 
 // completeDeferred opens a deferred child and removes its item, unless the child must wait longer. The item goes last,
 // so that the next call completes one that was interrupted.
-func (co *Courier) completeDeferred(ctx context.Context, msg *Message, req *casefile.ChildRequest) error {
+func (co *Relay) completeDeferred(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	at, err := co.openWritten(ctx, msg, req)
 	if err != nil {
 		return err
@@ -283,7 +283,7 @@ func (co *Courier) completeDeferred(ctx context.Context, msg *Message, req *case
 
 // readDeferredRequest returns the message that an item of [kv.Child] names. Its Entry is zero if the parent's journal
 // is not that long.
-func (co *Courier) readDeferredRequest(ctx context.Context, item store.Item) (*Message, error) {
+func (co *Relay) readDeferredRequest(ctx context.Context, item store.Item) (*Message, error) {
 	deferred, err := kv.Decode[deferredChild](item)
 	if err != nil {
 		return nil, err
@@ -306,18 +306,18 @@ func (co *Courier) readDeferredRequest(ctx context.Context, item store.Item) (*M
 // redeliver gives a deferred child what its parent has told its children since the request msg. It must be called after
 // the opening, so that later messages reach the child by themselves. Erasures are not repeated, because the opening
 // copies private values from the parent's store, which no longer has the erased ones.
-func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.ChildRequest, openedAt time.Time) error {
+func (co *Relay) redeliver(ctx context.Context, msg *Message, req *journal.ChildRequest, openedAt time.Time) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
 		return err
 	}
-	journal, err := co.cases.ReadJournal(ctx, msg.From)
+	caseJournal, err := co.cases.ReadJournal(ctx, msg.From)
 	if err != nil {
 		return err
 	}
 
-	missed := slices.Clone(journal.Entries) // caches share the journal
-	missed = slices.DeleteFunc(missed, func(e casefile.Entry) bool { return e.Seq <= msg.Entry.Seq })
+	missed := slices.Clone(caseJournal.Entries) // caches share the journal
+	missed = slices.DeleteFunc(missed, func(e journal.Entry) bool { return e.Seq <= msg.Entry.Seq })
 	// No message can reach the child before its opening.
 	for i := range missed {
 		missed[i].At = calendar.Later(missed[i].At, openedAt)
@@ -325,7 +325,7 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 
 	// Exclusions come first, because the officer can read the child until then.
 	for i := range missed {
-		if missed[i].Kind != casefile.Excluded {
+		if missed[i].Kind != journal.Excluded {
 			continue
 		}
 		if _, err := co.PassExclusion(ctx, msg.From, &missed[i]); err != nil {
@@ -352,7 +352,7 @@ func (co *Courier) redeliver(ctx context.Context, msg *Message, req *casefile.Ch
 // retryChildren opens the deferred children of a district that it can take now. Call it when
 // [districtWorker.childrenAreDue].
 func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now time.Time) error {
-	state, err := s.registers.Refresh(ctx, w.district)
+	state, err := s.configLogs.Refresh(ctx, w.district)
 	if err != nil {
 		return err
 	}
@@ -367,7 +367,7 @@ func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now ti
 	w.childrenWaitUntil = nextMidnight
 	w.mu.Unlock()
 
-	if err := s.courier.openDeferredChildren(ctx, w.district); err != nil {
+	if err := s.relay.openDeferredChildren(ctx, w.district); err != nil {
 		w.expectChildren(now) // so that the next round tries again
 		return err
 	}

@@ -6,12 +6,13 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -23,27 +24,27 @@ import (
 type Message struct {
 	// From is the case whose journal has Entry.
 	From  store.Key
-	Entry casefile.Entry
+	Entry journal.Entry
 }
 
 // sender names the entry in a command for a relative.
-func (m *Message) sender() casefile.Sender {
-	return casefile.Sender{Case: m.From.Case.String(), Seq: m.Entry.Seq}
+func (m *Message) sender() decider.Sender {
+	return decider.Sender{Case: m.From.Case.String(), Seq: m.Entry.Seq}
 }
 
 // isUrgent reports whether personal data stays readable for as long as the message has not arrived.
 func (m *Message) isUrgent() bool {
-	return m.Entry.Kind == casefile.Erased || m.Entry.Kind == casefile.Excluded
+	return m.Entry.Kind == journal.Erased || m.Entry.Kind == journal.Excluded
 }
 
 // IsMessage reports whether an entry of a case affects other cases.
-func IsMessage(e *casefile.Entry, hasParent bool) bool {
+func IsMessage(e *journal.Entry, hasParent bool) bool {
 	if len(e.ChildRequests) > 0 || len(e.Notices) > 0 {
 		return true
 	}
 
 	switch e.Kind {
-	case casefile.Erased, casefile.Corrected, casefile.Reopened, casefile.Excluded, casefile.Transferred:
+	case journal.Erased, journal.Corrected, journal.Reopened, journal.Excluded, journal.Transferred:
 		return true
 	default:
 		return hasParent && concernsParent(e)
@@ -51,11 +52,11 @@ func IsMessage(e *casefile.Entry, hasParent bool) bool {
 }
 
 // concernsParent reports whether the parent of a case, if it has one, must learn of an entry.
-func concernsParent(e *casefile.Entry) bool {
+func concernsParent(e *journal.Entry) bool {
 	endsCase := e.Outcome != ""
-	isOpen := e.Holder != casefile.Holder{}
-	repliesToParentEnd := isOpen && e.Kind == casefile.Notified && e.Event == casefile.EventParentEnded
-	return endsCase || e.Kind == casefile.Reopened || repliesToParentEnd
+	isOpen := e.Assignee != journal.Assignee{}
+	repliesToParentEnd := isOpen && e.Kind == journal.Notified && e.Event == journal.EventParentEnded
+	return endsCase || e.Kind == journal.Reopened || repliesToParentEnd
 }
 
 // mayBeMessage is IsMessage for a record of the log, which does not show whether its case
@@ -68,8 +69,8 @@ func mayBeMessage(rec store.Record) bool {
 	return IsMessage(&e, true) || txn.ChangesLinks(&e)
 }
 
-// Courier carries out messages between cases. It is safe for concurrent use.
-type Courier struct {
+// Relay carries out messages between cases. It is safe for concurrent use.
+type Relay struct {
 	// CatchUp reconciles a district if it is behind its standard at an instant. It must be set before the node runs, and
 	// is nil in a query, which writes nothing.
 	CatchUp func(ctx context.Context, district string, at time.Time) time.Time
@@ -77,7 +78,7 @@ type Courier struct {
 	store           store.Store
 	machines        *catalogue.Machines
 	districts       *directory.Districts
-	registers       *directory.Registers
+	configLogs      *directory.ConfigLogs
 	clock           *clock.Clock
 	cases           *txn.Cases
 	log             *slog.Logger
@@ -85,12 +86,12 @@ type Courier struct {
 	workers         *districtWorkers // told when a deferred child can be opened
 }
 
-func newCourier(config Config, workers *districtWorkers) *Courier {
-	return &Courier{
+func newRelay(config Config, workers *districtWorkers) *Relay {
+	return &Relay{
 		store:           config.Store,
 		machines:        config.Machines,
 		districts:       config.Districts,
-		registers:       config.Registers,
+		configLogs:      config.ConfigLogs,
 		clock:           config.Clock,
 		cases:           config.Cases,
 		log:             config.Log,
@@ -102,19 +103,19 @@ func newCourier(config Config, workers *districtWorkers) *Courier {
 // Deliver carries out one message. acted reports whether it had a recipient, so that the scheduler looks for the work
 // that it may have caused. An erasure counts as having one, because it acts on its own case. After an error, some of
 // the recipients may have got the message, and it is safe to deliver it again.
-func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
+func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
 	entry := &msg.Entry
 	switch entry.Kind {
-	case casefile.Erased:
+	case journal.Erased:
 		if err := co.cases.Erase(ctx, msg.From, entry); err != nil {
 			return false, err
 		}
 		return true, nil
-	case casefile.Corrected:
+	case journal.Corrected:
 		return co.deliverCorrection(ctx, msg)
-	case casefile.Excluded:
+	case journal.Excluded:
 		return co.PassExclusion(ctx, msg.From, entry)
-	case casefile.Transferred: // an office that is down must not keep the case from its new district
+	case journal.Transferred: // an office that is down must not keep the case from its new district
 		_, err := co.deliverToChildren(ctx, msg)
 		return true, errors.Join(err, co.DeliverTransfer(ctx, msg))
 	}
@@ -126,7 +127,7 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 	}
 
 	// A case takes no corrections from its relatives while it has ended, so a reopened one must catch up on them.
-	if entry.Kind == casefile.Reopened {
+	if entry.Kind == journal.Reopened {
 		corrected, err := co.fetchMissedCorrections(ctx, msg)
 		if err != nil {
 			return false, err
@@ -145,7 +146,7 @@ func (co *Courier) Deliver(ctx context.Context, msg *Message) (acted bool, err e
 }
 
 // deliverCorrection passes on the values that msg corrects, and then opens and recalls the requests that it replaces.
-func (co *Courier) deliverCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
+func (co *Relay) deliverCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
 	passedOn, err := co.passOnCorrection(ctx, msg)
 	if err != nil {
 		return false, err
@@ -156,7 +157,7 @@ func (co *Courier) deliverCorrection(ctx context.Context, msg *Message) (acted b
 
 // deliverToChildren opens the children that a message requests, and then delivers its notices to children. It reports
 // whether it has dealt with any.
-func (co *Courier) deliverToChildren(ctx context.Context, msg *Message) (acted bool, err error) {
+func (co *Relay) deliverToChildren(ctx context.Context, msg *Message) (acted bool, err error) {
 	for i := range msg.Entry.ChildRequests {
 		req := &msg.Entry.ChildRequests[i]
 		open := func(ctx context.Context) error { return co.openChild(ctx, msg, req) }
@@ -180,7 +181,7 @@ func (co *Courier) deliverToChildren(ctx context.Context, msg *Message) (acted b
 // inDistrict does the part of a message that concerns a district. A district other than the sender's gets a timeout, so
 // that it cannot hold up the sender's work for long. On a virtual clock there is none, because a scenario must run the
 // same way however slow the machine is.
-func (co *Courier) inDistrict(
+func (co *Relay) inDistrict(
 	ctx context.Context, msg *Message, district string, part func(context.Context) error,
 ) error {
 	if district == msg.From.District {
@@ -198,7 +199,7 @@ func (co *Courier) inDistrict(
 }
 
 // withTimeout does work outside the sender's district within otherDistrictTimeout, unless the clock is virtual.
-func (co *Courier) withTimeout(ctx context.Context, part func(context.Context) error) error {
+func (co *Relay) withTimeout(ctx context.Context, part func(context.Context) error) error {
 	if co.clock.IsVirtual() {
 		return part(ctx)
 	}

@@ -59,7 +59,7 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 	for _, log := range logs {
 		reached := min(log.Delivered, log.Summarised)
 		// A district that has moved to another database gets no work here, so its cursors may stay behind for good.
-		metadata := s.registers.LastMetadata(log.District) // nil if this node has none cached
+		metadata := s.configLogs.LastMetadata(log.District) // nil if this node has none cached
 		hasLeft := metadata != nil && metadata.HasLeft
 		if reached >= log.End || hasLeft {
 			s.health.EndReadersLag(log.District)

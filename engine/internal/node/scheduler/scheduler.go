@@ -46,14 +46,14 @@ type Config struct {
 	Directory *directory.Directory
 	// Districts stores the metadata of registers, and checks that another district answers.
 	Districts *directory.Districts
-	// Registers supplies the organisation and calendar of each district.
-	Registers *directory.Registers
+	// ConfigLogs supplies the organisation and calendar of each district.
+	ConfigLogs *directory.ConfigLogs
 	// Health is told of each round, and of work that fails or lags.
 	Health *health.Monitor
 	// Clock is the time by which timers fall due.
 	Clock *clock.Clock
 	// Epochs stops the loop when the store has gone back in time.
-	Epochs *epoch.Keeper
+	Epochs *epoch.Tracker
 	// Cases reads cases, and makes every change to them.
 	Cases *txn.Cases
 	// Summaries builds the summaries that the scheduler stores.
@@ -75,10 +75,10 @@ type Scheduler struct {
 	store         store.Store
 	directory     *directory.Directory
 	districts     *directory.Districts
-	registers     *directory.Registers
+	configLogs    *directory.ConfigLogs
 	health        *health.Monitor
 	clock         *clock.Clock
-	epochs        *epoch.Keeper
+	epochs        *epoch.Tracker
 	cases         *txn.Cases
 	summaries     *summary.Summariser
 	subscriptions *subscription.Dispatcher
@@ -87,7 +87,7 @@ type Scheduler struct {
 
 	id         uuid.UUID // identifies this node as the owner of leases
 	workers    districtWorkers
-	courier    *Courier
+	relay      *Relay
 	sweepSlots concurrent.WorkSlots // one for each case whose timers a sweep is firing
 	jobs       []Job                // those of AddJob
 	wakeAt     atomic.Int64         // when the loop wakes by itself, in Unix microseconds
@@ -99,7 +99,7 @@ func New(config Config) *Scheduler {
 		store:         config.Store,
 		directory:     config.Directory,
 		districts:     config.Districts,
-		registers:     config.Registers,
+		configLogs:    config.ConfigLogs,
 		health:        config.Health,
 		clock:         config.Clock,
 		epochs:        config.Epochs,
@@ -116,12 +116,12 @@ func New(config Config) *Scheduler {
 			byName:        map[string]*districtWorker{},
 		},
 	}
-	s.courier = newCourier(config, &s.workers)
+	s.relay = newRelay(config, &s.workers)
 	return s
 }
 
-// Courier returns the courier with which the scheduler delivers messages.
-func (s *Scheduler) Courier() *Courier { return s.courier }
+// Relay returns the courier with which the scheduler delivers messages.
+func (s *Scheduler) Relay() *Relay { return s.relay }
 
 // ClearCache drops what the scheduler and the subscriptions know of each district.
 func (s *Scheduler) ClearCache() { s.workers.clear() }

@@ -7,35 +7,36 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // versionAtRequest returns the version that a case had when it made the request with an id. The request's procedure is
 // derived from that version, even if the case has migrated while the request was on its way.
-func (co *Courier) versionAtRequest(ctx context.Context, key store.Key, c *casefile.Case, id string) (int, error) {
+func (co *Relay) versionAtRequest(ctx context.Context, key store.Key, c *casefile.Case, id string) (int, error) {
 	if len(c.Former) == 0 { // the case has never migrated
 		return c.Version, nil
 	}
 
-	journal, err := co.cases.ReadJournal(ctx, key)
+	caseJournal, err := co.cases.ReadJournal(ctx, key)
 	if err != nil {
 		return 0, err
 	}
 
 	version := 0
-	for i := range journal.Entries {
-		entry := &journal.Entries[i]
+	for i := range caseJournal.Entries {
+		entry := &caseJournal.Entries[i]
 		switch {
 		case entry.Opening != nil:
 			version = entry.Opening.Version
 		case entry.Migration != nil:
 			version = entry.Migration.Version
 		}
-		if slices.ContainsFunc(entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == id }) {
+		if slices.ContainsFunc(entry.ChildRequests, func(req journal.ChildRequest) bool { return req.ID == id }) {
 			break
 		}
 	}
@@ -44,15 +45,15 @@ func (co *Courier) versionAtRequest(ctx context.Context, key store.Key, c *casef
 
 // writtenChild is a child with a written procedure that is to be opened.
 type writtenChild struct {
-	*casefile.ChildRequest
+	*journal.ChildRequest
 	key, parentKey store.Key
 	parent         catalogue.Published // the version that will read the child's ending
 	dated          time.Time           // see [Courier.dateOfRules]
 	earliest       time.Time           // the request, or the parent's migration if that came later
 }
 
-func (co *Courier) newWrittenChild(
-	ctx context.Context, msg *Message, req *casefile.ChildRequest, key store.Key,
+func (co *Relay) newWrittenChild(
+	ctx context.Context, msg *Message, req *journal.ChildRequest, key store.Key,
 ) (*writtenChild, error) {
 	parent, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
@@ -74,7 +75,7 @@ func (co *Courier) newWrittenChild(
 
 // dateOfRules returns the instant whose versions the children of a case get: its latest migration, or else its receipt.
 // A case that is a child itself passes on the date of its parent.
-func (co *Courier) dateOfRules(ctx context.Context, key store.Key, c *casefile.Case) (time.Time, error) {
+func (co *Relay) dateOfRules(ctx context.Context, key store.Key, c *casefile.Case) (time.Time, error) {
 	if len(c.Former) > 0 {
 		return co.dateOfMigration(ctx, key, c)
 	}
@@ -91,16 +92,16 @@ func (co *Courier) dateOfRules(ctx context.Context, key store.Key, c *casefile.C
 		return c.Opened, ignoreNotFound(err) // the parent may be in another database
 	}
 	dated, err := co.dateOfRules(ctx, parentKey, parent.Case)
-	return calendar.Sooner(dated, c.Opened), err // a later migration of the parent has left this case as it was
+	return calendar.Earliest(dated, c.Opened), err // a later migration of the parent has left this case as it was
 }
 
 // dateOfReceipt returns the receipt that chose the version of a case, even if a head has yet to confirm it.
-func (co *Courier) dateOfReceipt(ctx context.Context, c *casefile.Case) (time.Time, error) {
-	if c.Pending == nil || c.Pending.Event != casefile.EventReceivedEarlier {
+func (co *Relay) dateOfReceipt(ctx context.Context, c *casefile.Case) (time.Time, error) {
+	if c.Pending == nil || c.Pending.Event != journal.EventReceivedEarlier {
 		return c.CountsFrom(), nil
 	}
 
-	state, err := co.registers.Recent(ctx, c.District)
+	state, err := co.configLogs.Recent(ctx, c.District)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -111,8 +112,8 @@ func (co *Courier) dateOfReceipt(ctx context.Context, c *casefile.Case) (time.Ti
 }
 
 // dateOfMigration returns when a case last migrated or, if that was to the version of its receipt, the receipt.
-func (co *Courier) dateOfMigration(ctx context.Context, key store.Key, c *casefile.Case) (dated time.Time, err error) {
-	_, err = txn.WalkJournal(ctx, co.store, key, c.Seq, func(e *casefile.Entry) error {
+func (co *Relay) dateOfMigration(ctx context.Context, key store.Key, c *casefile.Case) (dated time.Time, err error) {
+	_, err = txn.WalkJournal(ctx, co.store, key, c.Seq, func(e *journal.Entry) error {
 		switch {
 		case e.Migration == nil:
 		case e.Migration.ForReceipt:
@@ -128,12 +129,12 @@ func (co *Courier) dateOfMigration(ctx context.Context, key store.Key, c *casefi
 // versionOfWritten returns the version in which a district would open a child at an instant, or 0, and from when that
 // applies. It is the version for the parent's date. If the parent does not fit that one, as when the two districts
 // adopted at different times, it is the version in force, provided that the parent fits it.
-func (co *Courier) versionOfWritten(
-	ctx context.Context, state *register.State, child *writtenChild, at time.Time,
+func (co *Relay) versionOfWritten(
+	ctx context.Context, state *configlog.State, child *writtenChild, at time.Time,
 ) (version int, appliesFrom time.Time, err error) {
 	// A version that is adopted again must not open the child in the time for which the procedure was withdrawn.
 	adopted := state.Timeline.VersionsBefore(child.Procedure, at)
-	adoptedByDate := state.Timeline.VersionsBefore(child.Procedure, calendar.Sooner(child.dated, at))
+	adoptedByDate := state.Timeline.VersionsBefore(child.Procedure, calendar.Earliest(child.dated, at))
 	sinceDate := adopted[max(0, len(adoptedByDate)-1):]
 	if !slices.ContainsFunc(sinceDate, func(version int) bool { return version != 0 }) {
 		return 0, time.Time{}, nil

@@ -30,14 +30,14 @@ type Config struct {
 	Directory *directory.Directory
 	// Districts says where the logs end, and has the metadata of registers.
 	Districts *directory.Districts
-	// Registers supplies the epochs of a district.
-	Registers *directory.Registers
+	// ConfigLogs supplies the epochs of a district.
+	ConfigLogs *directory.ConfigLogs
 	// Health is told of sessions that fail.
 	Health *health.Monitor
 	// Clock is the time by which parked cases are retried.
 	Clock *clock.Clock
 	// Epochs says whether deliveries are paused, and ends the sessions after a rollback.
-	Epochs *epoch.Keeper
+	Epochs *epoch.Tracker
 	// Leases gives each subscription in each district to one node at a time.
 	Leases cursor.Leases
 	// Cases supplies the number of a [Journal]'s case.
@@ -48,17 +48,17 @@ type Config struct {
 
 // Dispatcher runs the subscriptions of one node. It is safe for concurrent use.
 type Dispatcher struct {
-	store     store.Store
-	machines  *catalogue.Machines
-	directory *directory.Directory
-	districts *directory.Districts
-	registers *directory.Registers
-	health    *health.Monitor
-	clock     *clock.Clock
-	epochs    *epoch.Keeper
-	leases    cursor.Leases
-	cases     *txn.Cases
-	wakeup    concurrent.Signal
+	store      store.Store
+	machines   *catalogue.Machines
+	directory  *directory.Directory
+	districts  *directory.Districts
+	configLogs *directory.ConfigLogs
+	health     *health.Monitor
+	clock      *clock.Clock
+	epochs     *epoch.Tracker
+	leases     cursor.Leases
+	cases      *txn.Cases
+	wakeup     concurrent.Signal
 
 	journals journalCache
 
@@ -77,18 +77,18 @@ type Dispatcher struct {
 // New returns a dispatcher without subscriptions. It starts nothing.
 func New(config Config) *Dispatcher {
 	return &Dispatcher{
-		store:     config.Store,
-		machines:  config.Machines,
-		directory: config.Directory,
-		districts: config.Districts,
-		registers: config.Registers,
-		health:    config.Health,
-		clock:     config.Clock,
-		epochs:    config.Epochs,
-		leases:    config.Leases,
-		cases:     config.Cases,
-		wakeup:    config.Wakeup,
-		states:    map[string]*District{},
+		store:      config.Store,
+		machines:   config.Machines,
+		directory:  config.Directory,
+		districts:  config.Districts,
+		configLogs: config.ConfigLogs,
+		health:     config.Health,
+		clock:      config.Clock,
+		epochs:     config.Epochs,
+		leases:     config.Leases,
+		cases:      config.Cases,
+		wakeup:     config.Wakeup,
+		states:     map[string]*District{},
 	}
 }
 

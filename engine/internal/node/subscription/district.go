@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
 	"github.com/motcua/motcua/engine/internal/node/txn"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -21,7 +21,7 @@ type District struct {
 
 	mu               sync.Mutex
 	logEnd           int64     // when the district was last looked at
-	registerEnd      int64     // likewise
+	configLogEnd     int64     // likewise
 	metadataPosition int64     // the position of the register up to which lastLoss is known
 	lastLoss         time.Time // the latest epoch that subscribers must announce, or zero
 	subscribers      map[*Subscription]*subscriber
@@ -58,7 +58,7 @@ func (d *District) Observe(ends store.District) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.logEnd = ends.Log
-	d.registerEnd = ends.Register
+	d.configLogEnd = ends.ConfigLog
 }
 
 // extendTo is Observe, but never moves an end back.
@@ -66,15 +66,15 @@ func (d *District) extendTo(ends store.District) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.logEnd = max(d.logEnd, ends.Log)
-	d.registerEnd = max(d.registerEnd, ends.Register)
+	d.configLogEnd = max(d.configLogEnd, ends.ConfigLog)
 }
 
 // ends returns what was last observed, and whether the register has grown since its metadata was noted.
 func (d *District) ends() (ends store.District, hasGrown bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	ends = store.District{Name: d.name, Log: d.logEnd, Register: d.registerEnd}
-	return ends, d.metadataPosition < d.registerEnd
+	ends = store.District{Name: d.name, Log: d.logEnd, ConfigLog: d.configLogEnd}
+	return ends, d.metadataPosition < d.configLogEnd
 }
 
 // Feed hands a commit of this node to the district's subscribers, so that they need not read it back.
@@ -123,7 +123,7 @@ func (d *District) keepOnly(subs map[string]*Subscription) {
 
 // noteMetadata records when the district last lost work. A district that has moved to another database announces
 // nothing here.
-func (d *District) noteMetadata(meta *register.Metadata) {
+func (d *District) noteMetadata(meta *configlog.Metadata) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.metadataPosition = meta.Position

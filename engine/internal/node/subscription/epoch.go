@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -93,17 +93,17 @@ func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool
 // cursor of epochs. Without that cursor, an epoch is new if the session began at or before its position in the log.
 func (s *session) queueEpochs(ctx context.Context) error {
 	// Every round of a session comes here, so the cached register decides whether to ask the store.
-	state, err := s.dispatcher.registers.Get(ctx, s.district)
+	state, err := s.dispatcher.configLogs.Get(ctx, s.district)
 	if err != nil {
 		return err
 	}
-	s.observeLoss(state.LossBefore(register.EndOfLog).At)
+	s.observeLoss(state.LossBefore(configlog.EndOfLog).At)
 	if !s.hasNewEpoch() {
 		return nil
 	}
 
 	// The loss may be known from the district's metadata, and still be missing from the cached register.
-	state, err = s.dispatcher.registers.Refresh(ctx, s.district)
+	state, err = s.dispatcher.configLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (s *session) queueEpochs(ctx context.Context) error {
 	// The cursor is missing until the subscription has met its first loss, and after a restore. The position in the log
 	// then stands in for it, or the handler would be told of every loss in the district's past.
 	hasCursor := queued.Value() > 0
-	firstNew := slices.IndexFunc(state.Epochs(), func(e register.Epoch) bool {
+	firstNew := slices.IndexFunc(state.Epochs(), func(e configlog.Epoch) bool {
 		isUnqueuedLoss := e.Cause.IsLoss() && e.At.UnixMicro() > queued.Value()
 		return isUnqueuedLoss && (hasCursor || e.Position >= s.began)
 	})
@@ -130,7 +130,7 @@ func (s *session) queueEpochs(ctx context.Context) error {
 
 	// The cursor also passes the losses that were not parked, because they are old or follow the parked epoch. Otherwise
 	// hasNewEpoch would stay true, and sessions would be started for them again and again.
-	lastLoss := state.LossBefore(register.EndOfLog).At.UnixMicro()
+	lastLoss := state.LossBefore(configlog.EndOfLog).At.UnixMicro()
 	if err := queued.MoveTo(ctx, lastLoss); err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (s *session) parkEpoch(ctx context.Context, seq int64) error {
 // retryEpochs hands over the parked epoch and all later ones that may have lost work, and then unparks the epoch. It
 // stops early at an error, or if an attempt parks one of them.
 func (s *session) retryEpochs(ctx context.Context, row Parked) error {
-	state, err := s.dispatcher.registers.Refresh(ctx, s.district)
+	state, err := s.dispatcher.configLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}

@@ -6,12 +6,12 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -22,7 +22,7 @@ const journalGeneration = 4096
 
 // Journal is the beginning of a case's journal. Its entries are shared, and must not be changed.
 type Journal struct {
-	Entries []casefile.Entry
+	Entries []journal.Entry
 	// Versions are those to which the entries pin the case, in order. There is at least one.
 	Versions []*procedure.Machine
 	Number   string
@@ -33,7 +33,7 @@ type Journal struct {
 
 // WithHistory calls use with the history of the journal until its last entry. use must neither change nor keep
 // it, because the next entry of the case continues it. Its errors are those of history.Of and of use.
-func (j Journal) WithHistory(state *register.State, use func(*history.History) error) error {
+func (j Journal) WithHistory(state *configlog.State, use func(*history.History) error) error {
 	h, err := j.takeHistory(state)
 	if err != nil {
 		return err
@@ -48,11 +48,11 @@ func (j Journal) WithHistory(state *register.State, use func(*history.History) e
 
 // takeHistory returns the history of the journal until its last entry, for the caller's use alone. It continues the
 // kept history if that has the same register and versions, and is not longer than the journal.
-func (j Journal) takeHistory(state *register.State) (*history.History, error) {
+func (j Journal) takeHistory(state *configlog.State) (*history.History, error) {
 	until := j.Entries[len(j.Entries)-1].At
 
 	if kept := j.kept.Swap(nil); kept != nil {
-		hasSameRules := kept.Register == history.Register(state) && len(kept.Versions) == len(j.Versions)
+		hasSameRules := kept.ConfigLog == history.ConfigLog(state) && len(kept.Versions) == len(j.Versions)
 		if hasSameRules && len(kept.Entries) <= len(j.Entries) {
 			if err := kept.Continue(j.Entries[len(kept.Entries):], until); err != nil {
 				return nil, err
@@ -67,14 +67,14 @@ func (j Journal) takeHistory(state *register.State) (*history.History, error) {
 }
 
 // JournalUpTo returns the journal of a delivery's case, which ends with the delivered entry. In a context from
-// [directory.WithRegisterCache], it also spares [directory.Registers.Recent] a read if the cached register has all
+// [directory.WithConfigLogCache], it also spares [directory.Registers.Recent] a read if the cached register has all
 // that the entry rests on.
 func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, error) {
 	last, err := record.DecodeEntry(d.Record)
 	if err != nil {
 		return Journal{}, err
 	}
-	dp.registers.NoteCurrent(ctx, []store.District{{Name: d.District, Register: last.Register}})
+	dp.configLogs.NoteCurrent(ctx, []store.District{{Name: d.District, ConfigLog: last.ConfigLog}})
 
 	key := store.Key{District: d.District, Case: d.Case}
 	journal, isCached := dp.journals.extend(key, &last)
@@ -104,10 +104,10 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 
 // readJournalUpTo reads the entries before last and the number of their case, and returns them with last. It does not
 // set Versions.
-func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *casefile.Entry) (Journal, error) {
-	var entries []casefile.Entry
+func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *journal.Entry) (Journal, error) {
+	var entries []journal.Entry
 	if last.Seq > 1 { // nothing precedes an opening, which spares the read
-		_, err := txn.WalkJournal(ctx, dp.store, key, last.Seq-1, func(e *casefile.Entry) error {
+		_, err := txn.WalkJournal(ctx, dp.store, key, last.Seq-1, func(e *journal.Entry) error {
 			entries = append(entries, *e)
 			return nil
 		})
@@ -141,7 +141,7 @@ type journalCache struct {
 
 // extend returns the cached journal of a case up to the entry last, which it appends if that is the next one. It
 // reports false if the caller must read the journal from the store.
-func (c *journalCache) extend(key store.Key, last *casefile.Entry) (Journal, bool) {
+func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 

@@ -91,7 +91,7 @@ func (dp *Dispatcher) snapshotDistricts() (all []districtSnapshot, unread map[st
 		}
 
 		all = append(all, snapshot)
-		isObserved := ends.Register > 0
+		isObserved := ends.ConfigLog > 0
 		if isUnread && isObserved && len(snapshot.subscribers) > 0 {
 			unread[d.name] = snapshot
 		}

@@ -12,11 +12,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/clock"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
 	"github.com/motcua/motcua/engine/internal/node/epoch"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -193,7 +193,7 @@ func (s *session) load(ctx context.Context) error {
 
 	// Another node may have begun an epoch that pauses the district's deliveries. handleItem sees that only if the
 	// cached register has it.
-	state, err := s.dispatcher.registers.Refresh(ctx, s.district)
+	state, err := s.dispatcher.configLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}
@@ -203,7 +203,7 @@ func (s *session) load(ctx context.Context) error {
 	start := s.reader.Value()
 	if start == 0 && !s.sub.ReadsPresent {
 		for _, e := range state.Epochs() {
-			if e.Cause == register.Joined {
+			if e.Cause == configlog.Joined {
 				start = e.Position
 			}
 		}

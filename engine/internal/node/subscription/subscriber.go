@@ -74,7 +74,7 @@ func (s *subscriber) noteCursors(cursors map[string]int64) {
 func (s *subscriber) retryBy(at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.nextTry = calendar.Sooner(s.nextTry, at)
+	s.nextTry = calendar.Earliest(s.nextTry, at)
 }
 
 // isRetryDue reports whether a parked case is to be tried now.

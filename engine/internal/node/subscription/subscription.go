@@ -13,8 +13,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/internal/configlog"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -34,7 +34,7 @@ type Subscription struct {
 	// Districts are the logs to read, or nil for all, including future ones.
 	Districts []string
 	// Wants selects the entries to handle. Nil selects all.
-	Wants func(*casefile.Entry) bool
+	Wants func(*journal.Entry) bool
 	// Handle is called concurrently for different cases. It must return soon after ctx ends. An error that matches
 	// [ErrRejected] makes the entry a dead letter. Any other error parks the case, and a [PostponedError] says until
 	// when.
@@ -59,7 +59,7 @@ type Delivery struct {
 	District string
 	Attempt  int
 	// Epoch is set if the delivery is of an epoch instead. The record then has only Seq, the epoch's number from 1.
-	Epoch *register.Epoch
+	Epoch *configlog.Epoch
 	// Abandon fails the attempt of a Handle that does not return, and goes on with the work of its goroutine.
 	// Handle must then never return; it may end that goroutine.
 	Abandon func(error)

@@ -71,7 +71,7 @@ func wantRecount(c *City, when string) store.Totals {
 	c.T.Helper()
 	ctx := c.T.Context()
 	node := core.Unwrap(c.Engine).Node
-	state, err := node.Registers.Refresh(ctx, "ward")
+	state, err := node.ConfigLogs.Refresh(ctx, "ward")
 	Must(c.T, err)
 	now, err := c.Now(ctx)
 	Must(c.T, err)
@@ -209,7 +209,7 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 		for i := range figures {
 			if figures[i].Step == step {
 				figures[i].Over = 0
-				figures[i].Excess = 0
+				figures[i].Overrun = 0
 			}
 		}
 		row := honest
@@ -247,7 +247,7 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 
 	// The ward's summary was renewed before the police came into its database.
 	node := core.Unwrap(alone.Engine).Node
-	state, err := node.Registers.Refresh(t.Context(), "ward")
+	state, err := node.ConfigLogs.Refresh(t.Context(), "ward")
 	Must(t, err)
 	fresh, err := node.Summaries.Fresh(t.Context(), state, march(26, 9))
 	Must(t, err)
@@ -273,7 +273,7 @@ func TestAnIncompleteAccountStaysDueForRenewal(t *testing.T) {
 	complete := storedSummary(c, parent)
 
 	node := core.Unwrap(c.Engine).Node
-	state, err := node.Registers.Refresh(t.Context(), "ward")
+	state, err := node.ConfigLogs.Refresh(t.Context(), "ward")
 	Must(t, err)
 	s.Inject(storetest.Fault{District: "police"})
 	now := march(25, 12)
@@ -309,16 +309,16 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 			query view.Query
 			want  []string
 		}{
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-03"}}, []string{slowDesk, slowBoss, forgotten}},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-Q1", Charged: "desk"}}, []string{slowDesk, forgotten}},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026", Step: "sign"}}, []string{slowBoss}},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-03", Step: "sign", Charged: "desk"}}, nil},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-04"}}, nil},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026-03"}}, []string{slowDesk, slowBoss, forgotten}},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026-Q1", Charged: "desk"}}, []string{slowDesk, forgotten}},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026", Step: "sign"}}, []string{slowBoss}},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026-03", Step: "sign", Charged: "desk"}}, nil},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026-04"}}, nil},
 
 			// One slow case was signed in time, in week 10. The others missed Monday 9 March, which begins week 11.
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W10"}}, nil},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W11..2026-W14"}}, []string{slowDesk, slowBoss, forgotten}},
-			{view.Query{Report: view.ReportFilter{ExcessIn: "2026-W11", Charged: "chi"}}, []string{slowBoss}},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026-W10"}}, nil},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026-W11..2026-W14"}}, []string{slowDesk, slowBoss, forgotten}},
+			{view.Query{Report: view.ReportFilter{OverrunIn: "2026-W11", Charged: "chi"}}, []string{slowBoss}},
 			{view.Query{Report: view.ReportFilter{OnTimeIn: "2026-W10"}}, []string{punctual, slowInTime}},
 			{view.Query{Report: view.ReportFilter{OnTimeIn: "2026-W11"}}, nil},
 			{view.Query{Report: view.ReportFilter{MissedIn: "2026-W10"}}, nil},
@@ -339,8 +339,8 @@ func TestAListHasTheCasesBehindAFigure(t *testing.T) {
 
 	queries := []view.Query{
 		{Report: view.ReportFilter{Step: "sign"}},
-		{Report: view.ReportFilter{ExcessIn: "March"}},
-		{Report: view.ReportFilter{ExcessIn: "2026", Charged: "nobody"}},
+		{Report: view.ReportFilter{OverrunIn: "March"}},
+		{Report: view.ReportFilter{OverrunIn: "2026", Charged: "nobody"}},
 	}
 	for _, query := range queries {
 		if _, err := c.Cases(t.Context(), query); !errors.Is(err, errs.ErrInvalid) {
@@ -363,7 +363,7 @@ func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
 
 	// The operator has the rights of an auditor, and so gets the case by naming its procedure.
 	queries := []view.Query{
-		{Report: view.ReportFilter{ExcessIn: "2026"}},
+		{Report: view.ReportFilter{OverrunIn: "2026"}},
 		{Report: view.ReportFilter{MissedIn: "2026"}},
 		{Report: view.ReportFilter{Pending: true}},
 		{ResultOverdue: true},

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/journal"
 )
 
 // announce calls b.flag if an open case has a finding that has arisen since its last entry.
@@ -23,7 +23,7 @@ func (b *builder) announce(ctx context.Context, c *pageCase, found []finding.Fin
 	}
 
 	// Release 0.4.0 flagged nothing. What its lists showed is no news, or an upgrade would announce every old stall.
-	if len(news) > 0 && c.entries[len(c.entries)-1].Rules == casefile.FirstRulesEdition {
+	if len(news) > 0 && c.entries[len(c.entries)-1].Rules == journal.FirstRulesEdition {
 		stored, err := b.store.Dependents(ctx, b.state.District, []uuid.UUID{c.id})
 		if err != nil {
 			return err

@@ -8,16 +8,16 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/txn"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // Officers returns who holds each open case of a district at now. It leaves out the cases without an officer, and the
 // confidential ones. It takes the officers from the summaries, and from the journals for the cases of
 // unsummarisedOrDue.
-func (s *Summariser) Officers(ctx context.Context, state *register.State, now time.Time) (map[uuid.UUID]string, error) {
+func (s *Summariser) Officers(ctx context.Context, state *configlog.State, now time.Time) (map[uuid.UUID]string, error) {
 	// These come first. Otherwise a case could be summarised between the two reads, and keep its former officer.
 	behind, err := s.unsummarisedOrDue(ctx, state.District, now)
 	if err != nil {
@@ -80,10 +80,10 @@ func (s *Summariser) unsummarisedOrDue(ctx context.Context, district string, now
 
 // officerAt returns the officer of a case once its due timers have fired, or "". If they cannot be decided, it returns
 // the officer of the last entry.
-func officerAt(state *register.State, loaded *txn.LoadedCase, now time.Time) string {
-	var due casefile.Decision
-	if err := casefile.DecideIn(loaded.Machine, state, state.Timeline, loaded.Case, nil, now, &due); err != nil {
-		return loaded.Case.Holder.Officer
+func officerAt(state *configlog.State, loaded *txn.LoadedCase, now time.Time) string {
+	var due decider.Decision
+	if err := decider.DecideIn(loaded.Machine, state, state.Timeline, loaded.Case, nil, now, &due); err != nil {
+		return loaded.Case.Assignee.Officer
 	}
-	return due.After().Holder.Officer
+	return due.After().Assignee.Officer
 }

@@ -14,11 +14,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/catalogue"
 	"github.com/motcua/motcua/engine/internal/node/cursor"
 	"github.com/motcua/motcua/engine/internal/node/txn"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -27,7 +27,7 @@ const RenewalInterval = 15 * time.Minute
 
 // EditionUpTo returns the highest edition that is possible with a register of that length,
 // without reading the register.
-func EditionUpTo(register int64) int64 { return record.LowestSummaryEdition | register }
+func EditionUpTo(configLog int64) int64 { return record.LowestSummaryEdition | configLog }
 
 // Summariser builds and counts the summaries of one store. It is safe for concurrent use.
 type Summariser struct {
@@ -98,7 +98,7 @@ func NeedsRenewal(head *store.District, now time.Time) bool {
 	// A renewal leaves no summary below the register's edition. So once it has reached the end of the register, the
 	// lowest edition is the current one, unless it is below all of this program's.
 	edition := max(head.Edition, record.LowestSummaryEdition)
-	return RenewedUpTo(head) < head.Register || head.HasOutdated(edition, now)
+	return RenewedUpTo(head) < head.ConfigLog || head.HasOutdated(edition, now)
 }
 
 // HasObsolete reports whether a log has summaries that an older program wrote. No audit can check those, so
@@ -124,7 +124,7 @@ func (s *Summariser) Count(ctx context.Context, districts []string, now time.Tim
 // Fresh builds the summaries of some distinct cases of a district from their journals, or of all if none is named. It
 // returns those that Count counts, and stores nothing.
 func (s *Summariser) Fresh(
-	ctx context.Context, state *register.State, now time.Time, ids ...uuid.UUID,
+	ctx context.Context, state *configlog.State, now time.Time, ids ...uuid.UUID,
 ) ([]store.Summary, error) {
 	if len(ids) == 0 {
 		for row, err := range store.All(ctx, s.store, store.Query{District: state.District}) {

@@ -9,27 +9,27 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/node/health"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 const (
-	// AttachmentLife is how long an upload waits for the command that hands it in.
-	AttachmentLife = 24 * time.Hour
+	// AttachmentLifetime is how long an upload waits for the command that hands it in.
+	AttachmentLifetime = 24 * time.Hour
 	// uploadCleanupInterval is how often unattached uploads are removed. It is also their grace
-	// period after AttachmentLife: a command decided in time is durable by then.
+	// period after AttachmentLifetime: a command decided in time is durable by then.
 	uploadCleanupInterval = time.Hour
 )
 
 // AttachmentName returns the name under which the attachment with a commitment is stored.
-func AttachmentName(commitment casefile.Commitment) string { return hex.EncodeToString(commitment[:]) }
+func AttachmentName(commitment journal.Commitment) string { return hex.EncodeToString(commitment[:]) }
 
 // KeepAttachments marks the attachments that an entry hands in as belonging to a case. If it is
 // interrupted, RemoveUnusedUploads attaches them later.
-func (cs *Cases) KeepAttachments(ctx context.Context, e *casefile.Entry) {
-	if cs.attachments == nil || e.Kind == casefile.Erased {
+func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
+	if cs.attachments == nil || e.Kind == journal.Erased {
 		return
 	}
 
@@ -43,7 +43,7 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *casefile.Entry) {
 
 // RemoveAttachments removes the [Cases.ErasedFiles] of an entry.
 func (cs *Cases) RemoveAttachments(
-	ctx context.Context, from store.Attachments, key store.Key, e *casefile.Entry,
+	ctx context.Context, from store.Attachments, key store.Key, e *journal.Entry,
 ) error {
 	if from == nil {
 		return nil
@@ -63,7 +63,7 @@ func (cs *Cases) RemoveAttachments(
 
 // ErasedFiles returns the files that go with an Erased entry of a case. A file stays if it was handed in to another
 // case too, or if an ancestor uses it. A sibling can have it only through an ancestor.
-func (cs *Cases) ErasedFiles(ctx context.Context, key store.Key, e *casefile.Entry) ([]casefile.Commitment, error) {
+func (cs *Cases) ErasedFiles(ctx context.Context, key store.Key, e *journal.Entry) ([]journal.Commitment, error) {
 	named := record.FilesOf(e.Documents)
 	if len(named) == 0 {
 		return nil, nil
@@ -73,7 +73,7 @@ func (cs *Cases) ErasedFiles(ctx context.Context, key store.Key, e *casefile.Ent
 		return nil, err
 	}
 
-	var erased []casefile.Commitment
+	var erased []journal.Commitment
 	for _, file := range named {
 		isShared, err := cs.isAttached(ctx, file, key.Case)
 		if err != nil {
@@ -88,7 +88,7 @@ func (cs *Cases) ErasedFiles(ctx context.Context, key store.Key, e *casefile.Ent
 
 // filesOfAncestors returns the files that the ancestors of a case have not erased. Those include the files that came
 // with an answer, which no search finds there.
-func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []casefile.Commitment, err error) {
+func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []journal.Commitment, err error) {
 	for {
 		journal, err := cs.ReadJournal(ctx, key)
 		if errors.Is(err, store.ErrNotFound) { // its district is in another database, with files of its own
@@ -112,7 +112,7 @@ func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []c
 }
 
 // isAttached reports whether an attachment was handed in to a case other than except, in any district.
-func (cs *Cases) isAttached(ctx context.Context, attachment casefile.Commitment, except uuid.UUID) (bool, error) {
+func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, except uuid.UUID) (bool, error) {
 	districts, err := cs.store.Districts(ctx)
 	if err != nil {
 		return false, err
@@ -157,7 +157,7 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 
 // removeUnattached removes expired uploads, but attaches those that a case turns out to have.
 func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
-	expired, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLife-uploadCleanupInterval))
+	expired, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLifetime-uploadCleanupInterval))
 	if err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 		if err != nil {
 			return err
 		}
-		isHandedIn, err := cs.isAttached(ctx, casefile.Commitment(commitment), uuid.Nil)
+		isHandedIn, err := cs.isAttached(ctx, journal.Commitment(commitment), uuid.Nil)
 		if err != nil {
 			return err
 		}

@@ -9,15 +9,17 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/kv"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // Erase carries out an Erased entry in its case, and then in the case's descendants. It never changes a parent or a
 // sibling, whose values are not this case's to erase. Repeating it is safe.
-func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
+func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
 		return err
@@ -29,7 +31,7 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry
 	// An ancestor's erasure reaches all descendants by name itself, as of its own time. The entry that records it here
 	// may be much later, and so takes only copies.
 	var names []string
-	if isOwn := entry.Actor != casefile.Engine; isOwn {
+	if isOwn := entry.Actor != journal.Engine; isOwn {
 		for _, value := range entry.Documents {
 			names = append(names, value.Name)
 		}
@@ -38,7 +40,7 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *casefile.Entry
 }
 
 // eraseInCase removes from one case the values and attachments that an Erased entry names, and the case's drafts.
-func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *casefile.Entry) error {
+func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	if err := cs.RemoveAttachments(ctx, cs.attachments, key, entry); err != nil {
 		return err
 	}
@@ -53,7 +55,7 @@ func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *casefile
 // eraseInChildren passes an erasure on to the descendants of a case, which has names for the erased values. A child
 // that fails holds up no other.
 func (cs *Cases) eraseInChildren(
-	ctx context.Context, parent *LoadedCase, erasure *casefile.Entry, names []string,
+	ctx context.Context, parent *LoadedCase, erasure *journal.Entry, names []string,
 ) error {
 	var failures []error
 	for i := range parent.Case.Children {
@@ -63,9 +65,9 @@ func (cs *Cases) eraseInChildren(
 }
 
 func (cs *Cases) eraseInChild(
-	ctx context.Context, parent *LoadedCase, ref *casefile.Child, erasure *casefile.Entry, names []string,
+	ctx context.Context, parent *LoadedCase, ref *casefile.Child, erasure *journal.Entry, names []string,
 ) error {
-	if cs.registers.HasLeft(ctx, ref.District) { // its copy here is read-only
+	if cs.configLogs.HasLeft(ctx, ref.District) { // its copy here is read-only
 		return nil
 	}
 	key := record.CaseKey(ref.District, ref.ID)
@@ -85,11 +87,11 @@ func (cs *Cases) eraseInChild(
 
 	// The child's own journal records the erasure before the values go.
 	if len(values) > 0 {
-		cmd := &casefile.Command{Event: casefile.EventErase, Actor: casefile.Engine, Documents: values}
+		cmd := &decider.Command{Event: journal.EventErase, Actor: journal.Engine, Documents: values}
 		if err := cs.Send(ctx, key, cmd, erasure.At, nil); err != nil {
 			return err
 		}
-		if err := cs.eraseInCase(ctx, key, &casefile.Entry{Documents: values}); err != nil {
+		if err := cs.eraseInCase(ctx, key, &journal.Entry{Documents: values}); err != nil {
 			return err
 		}
 	}
@@ -131,21 +133,21 @@ func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names [
 // valuesToErase returns what an ancestor's erasure removes from a case, with the files: the copies of the erased
 // values, and the values with the given names.
 func (cs *Cases) valuesToErase(
-	ctx context.Context, key store.Key, erasure *casefile.Entry, names []string,
-) ([]casefile.Document, error) {
+	ctx context.Context, key store.Key, erasure *journal.Entry, names []string,
+) ([]journal.Document, error) {
 	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
 		return nil, err
 	}
-	journal, err := cs.ReadJournal(ctx, key)
+	caseJournal, err := cs.ReadJournal(ctx, key)
 	if err != nil {
 		return nil, err
 	}
 
 	// An erasure may be delivered again at any time, and must not then take what was written after it.
 	var lastSeq int64
-	files := map[casefile.Commitment]casefile.Files{}
-	for _, entry := range journal.Entries {
+	files := map[journal.Commitment]journal.Files{}
+	for _, entry := range caseJournal.Entries {
 		if !entry.At.After(erasure.At) {
 			lastSeq = entry.Seq
 		}
@@ -162,11 +164,11 @@ func (cs *Cases) valuesToErase(
 	}
 
 	// A store erases all values of a name up to some entry, and the journal must record each one that is gone.
-	var values []casefile.Document
+	var values []journal.Document
 	for _, value := range private {
 		if value.Seq <= max(lastSeq, lastCopy) && slices.Contains(erased, value.Name) {
 			commitment := record.Commitment(value.Salt, value.Value)
-			values = append(values, casefile.Document{Name: value.Name, Commitment: commitment, Files: files[commitment]})
+			values = append(values, journal.Document{Name: value.Name, Commitment: commitment, Files: files[commitment]})
 		}
 	}
 	return values, nil
@@ -174,7 +176,7 @@ func (cs *Cases) valuesToErase(
 
 // EraseOwn removes the private values of a case to which an Erased entry commits, with the earlier ones of the same
 // names. It spares later ones, which officers can write before an interrupted erasure is completed.
-func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.Entry) error {
+func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
 		return err
@@ -196,10 +198,10 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *casefile.En
 
 // namesErasedBy returns the distinct names of those private values to which an Erased entry commits, and the Seq of
 // the last.
-func namesErasedBy(entry *casefile.Entry, private []store.PrivateValue) (names []string, lastSeq int64) {
+func namesErasedBy(entry *journal.Entry, private []store.PrivateValue) (names []string, lastSeq int64) {
 	for _, value := range private {
 		commitment := record.Commitment(value.Salt, value.Value)
-		isSameValue := func(erased casefile.Document) bool { return erased.Commitment == commitment }
+		isSameValue := func(erased journal.Document) bool { return erased.Commitment == commitment }
 		if slices.ContainsFunc(entry.Documents, isSameValue) {
 			names = append(names, value.Name)
 			lastSeq = max(lastSeq, value.Seq)

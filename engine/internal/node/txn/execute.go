@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -17,7 +18,7 @@ import (
 // whatever is due from timers and from changes of the register. inherited are the sender's private values; those to
 // which the command's entry commits are stored with it.
 func (cs *Cases) Execute(
-	ctx context.Context, target Target, cmd *casefile.Command, inherited []store.PrivateValue,
+	ctx context.Context, target Target, cmd *decider.Command, inherited []store.PrivateValue,
 ) (Result, error) {
 	tx, err := cs.Load(ctx, target)
 	if err != nil {
@@ -49,7 +50,7 @@ func (cs *Cases) FireTimers(ctx context.Context, k store.Key, now time.Time) (Re
 // Send executes the command of a message on its recipient, not before the instant sentAt. It ignores a refusal, as of
 // a message that no longer applies, because the sender could do nothing about it.
 func (cs *Cases) Send(
-	ctx context.Context, to store.Key, cmd *casefile.Command, sentAt time.Time, inherited []store.PrivateValue,
+	ctx context.Context, to store.Key, cmd *decider.Command, sentAt time.Time, inherited []store.PrivateValue,
 ) error {
 	// A message normally takes effect when it is delivered. With instant delivery, as in a projection, it takes effect
 	// when it was sent.
@@ -65,7 +66,7 @@ func (cs *Cases) Send(
 	_, err := cs.Execute(ctx, Target{Key: to, At: at}, cmd, inherited)
 	// The recipient does not know the sender, as when a restore has lost a parent's request for a child in another
 	// district. Sending the message again would not help, and its failure would hold up the sender's later messages.
-	if errors.Is(err, casefile.ErrNotRelated) {
+	if errors.Is(err, decider.ErrNotRelated) {
 		cs.log.ErrorContext(ctx, "dropped a message between unrelated cases",
 			"district", to.District, "case", to.Case.String(), "error", err)
 		return nil
@@ -75,13 +76,13 @@ func (cs *Cases) Send(
 
 // committedTo returns those of values to which an entry commits, under the names that they have in the entry. It skips
 // a commitment whose value is missing, as after an erasure. entry may be nil, as for a sweep or a refused command.
-func committedTo(entry *casefile.Entry, values []store.PrivateValue) []store.PrivateValue {
+func committedTo(entry *journal.Entry, values []store.PrivateValue) []store.PrivateValue {
 	if entry == nil {
 		return nil
 	}
 
 	var found []store.PrivateValue
-	add := func(name string, commitment casefile.Commitment) {
+	add := func(name string, commitment journal.Commitment) {
 		for _, value := range values {
 			if record.Commitment(value.Salt, value.Value) == commitment {
 				found = append(found, store.PrivateValue{Name: name, Salt: value.Salt, Value: value.Value})

@@ -8,15 +8,15 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/directory"
-	"github.com/motcua/motcua/engine/internal/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // Peek returns the empty case that a target would open, with its procedure and the calendar
 // in force.
 func (cs *Cases) Peek(ctx context.Context, target Target) (*LoadedCase, error) {
-	reg, err := cs.registers.Refresh(ctx, target.District)
+	reg, err := cs.configLogs.Refresh(ctx, target.District)
 	if err != nil {
 		return nil, err
 	}
@@ -27,7 +27,7 @@ func (cs *Cases) Peek(ctx context.Context, target Target) (*LoadedCase, error) {
 // assumes that a case to be opened does not exist. A wrong guess does no harm, because Txn.Commit detects it and loads
 // again with mustRead.
 func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*LoadedCase, error) {
-	reg, err := cs.registers.Get(ctx, target.District)
+	reg, err := cs.configLogs.Get(ctx, target.District)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 
 // cachedCase returns the case of a target as this node wrote it last.
 func (cs *Cases) cachedCase(
-	ctx context.Context, target *Target, reg *register.State, written writtenCase,
+	ctx context.Context, target *Target, reg *configlog.State, written writtenCase,
 ) (*LoadedCase, error) {
 	machine, err := cs.machines.Of(ctx, written.file)
 	if err != nil {
@@ -78,17 +78,17 @@ func (cs *Cases) cachedCase(
 }
 
 // addCalendar gives an existing case its calendar, and a register that has that calendar.
-func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedCase, reg *register.State) (err error) {
+func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedCase, reg *configlog.State) (err error) {
 	// The node that wrote the case may have seen more of the register than this one.
 	version := loaded.Case.Calendar
 	if reg.Calendar(version) == nil {
-		reg, err = cs.registers.Refresh(ctx, key.District)
+		reg, err = cs.configLogs.Refresh(ctx, key.District)
 		if err != nil {
 			return err
 		}
 	}
 
-	loaded.register = reg
+	loaded.configLog = reg
 	loaded.Calendar = reg.Calendar(version)
 	if loaded.Calendar == nil {
 		why := i18n.T("calendar %s is not in the district's register", version)
@@ -98,11 +98,11 @@ func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedC
 }
 
 // newCase returns target.Open with its procedure version and the calendar in force. It may move target.At forward.
-func (cs *Cases) newCase(ctx context.Context, target *Target, reg *register.State) (_ *LoadedCase, err error) {
+func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.State) (_ *LoadedCase, err error) {
 	now := directory.AfterLastRecord(reg, target.At)
 	version := cmp.Or(target.Version, reg.Timeline.At(now).Version(target.Procedure))
 	if version == 0 { // perhaps the procedure was recorded since the register was read
-		reg, err = cs.registers.Refresh(ctx, target.District)
+		reg, err = cs.configLogs.Refresh(ctx, target.District)
 		if err != nil {
 			return nil, err
 		}
@@ -131,5 +131,5 @@ func (cs *Cases) newCase(ctx context.Context, target *Target, reg *register.Stat
 	}
 
 	published, err := cs.machines.Find(ctx, target.Procedure, version)
-	return &LoadedCase{Case: target.Open.Clone(), Machine: published.Machine, Calendar: cal, register: reg}, err
+	return &LoadedCase{Case: target.Open.Clone(), Machine: published.Machine, Calendar: cal, configLog: reg}, err
 }

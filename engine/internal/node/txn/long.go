@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/cache"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -136,7 +136,7 @@ func (s *longJournals) extend(ctx context.Context, kept *longJournal, row *store
 		return nil, nil
 	}
 
-	prev, _, err := casefile.DecodeEntry(later[0].Bytes)
+	prev, _, err := journal.DecodeEntry(later[0].Bytes)
 	if err != nil { // loading the whole journal will name the damage
 		return nil, nil
 	}

@@ -15,9 +15,10 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/internal/journal"
+	"github.com/motcua/motcua/engine/internal/canonical"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -40,8 +41,8 @@ type LoadedCase struct {
 	Calendar *calendar.Calendar
 
 	head      [32]byte    // hash of the last entry; zero before the opening
-	base      record.Base // as in record.Journal; zero for a case from the cache, which serves only a decision
-	register  *register.State
+	etag      record.ETag // as in record.Journal; zero for a case from the cache, which serves only a decision
+	configLog *configlog.State
 	fromStore bool // the case was read for this decision, so it is not stale
 	fromCache bool // the case is the one that this node wrote last
 }
@@ -151,7 +152,7 @@ func (cs *Cases) caseOf(ctx context.Context, key store.Key, stored *store.Loaded
 		Machine: machine,
 		Number:  stored.Number,
 		head:    folded.Head,
-		base:    folded.Base,
+		etag:    folded.ETag,
 	}
 	return loaded, nil
 }
@@ -190,7 +191,7 @@ func errNoCase(key store.Key) error {
 
 // Stored returns what a response needs of the case.
 func (c *LoadedCase) Stored() StoredCase {
-	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head, Base: c.base}
+	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head, ETag: c.etag}
 }
 
 // Rows is [store.Cases.Rows], in the calls that suit the store.
@@ -276,7 +277,7 @@ func (cs *Cases) ReadJournal(ctx context.Context, key store.Key) (*record.Journa
 // WalkJournal calls step for each entry of a case up to and including seq, and returns the hash of the last. A
 // *casefile.FoldError of step says that a stored entry cannot be applied, so it becomes a *store.CorruptError.
 func WalkJournal(
-	ctx context.Context, s store.Cases, key store.Key, seq int64, step func(*casefile.Entry) error,
+	ctx context.Context, s store.Cases, key store.Key, seq int64, step func(*journal.Entry) error,
 ) (head [32]byte, err error) {
 	for rec, err := range s.Journal(ctx, key.District, key.Case, 0) {
 		if err != nil {
@@ -293,7 +294,7 @@ func WalkJournal(
 
 		err = step(&entry)
 		if _, isBroken := errors.AsType[*casefile.FoldError](err); isBroken {
-			why := journal.Unreadable(err)
+			why := canonical.Unreadable(err)
 			return head, &store.CorruptError{District: key.District, Case: key.Case, Seq: rec.Seq, Why: why}
 		}
 		if err != nil {
@@ -308,25 +309,25 @@ func WalkJournal(
 // records about that case in its opening if it follows it.
 func (cs *Cases) Predecessor(
 	ctx context.Context, key store.Key, procedureName string, now time.Time,
-) (casefile.Predecessor, error) {
+) (journal.Predecessor, error) {
 	if _, err := cs.FireTimers(ctx, key, now); err != nil {
-		return casefile.Predecessor{}, err
+		return journal.Predecessor{}, err
 	}
 
 	number, err := cs.Number(ctx, key)
 	if err != nil {
-		return casefile.Predecessor{}, err
+		return journal.Predecessor{}, err
 	}
 
 	builder := casefile.PredecessorBuilder{Number: number.String()}
 	if _, err := WalkJournal(ctx, cs.store, key, math.MaxInt64, builder.Step); err != nil {
-		return casefile.Predecessor{}, err
+		return journal.Predecessor{}, err
 	}
 
 	// The register is read last, so that it has all leave up to the end of that journal.
-	state, err := cs.registers.Refresh(ctx, key.District)
+	state, err := cs.configLogs.Refresh(ctx, key.District)
 	if err != nil {
-		return casefile.Predecessor{}, err
+		return journal.Predecessor{}, err
 	}
 	builder.Organisation = state.Timeline
 	return builder.Predecessor(procedureName), nil
@@ -338,7 +339,7 @@ func (cs *Cases) Predecessor(
 // A follower is a case that names c as the one that it follows. If one is damaged, ReplacementOf returns
 // store.ErrCorrupt together with what the others say.
 func (cs *Cases) ReplacementOf(
-	ctx context.Context, state *register.State, c *casefile.Case,
+	ctx context.Context, state *configlog.State, c *casefile.Case,
 ) (finding.Replacement, error) {
 	if !c.Voided {
 		return finding.NotReplaced, nil
@@ -380,5 +381,5 @@ type StoredCase struct {
 	Machine *procedure.Machine
 	Number  string
 	Head    [32]byte    // the hash of the last entry
-	Base    record.Base // as in record.Journal
+	ETag    record.ETag // as in record.Journal
 }

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/internal/history"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -20,19 +20,19 @@ import (
 // ended, or the relatives in a district of the given histories, or their procedures, cannot be loaded.
 func (cs *Cases) Link(ctx context.Context, histories ...*history.History) error {
 	// The relatives in the same district must be judged by the same register as their case.
-	own := map[string]history.Register{}
+	own := map[string]history.ConfigLog{}
 	for _, h := range histories {
-		own[h.Case.District] = h.Register
+		own[h.Case.District] = h.ConfigLog
 	}
 
-	return history.Link(func(refs []casefile.CaseRef) ([]history.Journal, error) {
+	return history.Link(func(refs []journal.CaseRef) ([]history.Journal, error) {
 		return cs.loadRelatives(ctx, own, refs)
 	}, histories...)
 }
 
 // loadRelatives is the [history.Loader] of [Cases.Link]. own has the registers of the histories' own districts.
 func (cs *Cases) loadRelatives(
-	ctx context.Context, own map[string]history.Register, refs []casefile.CaseRef,
+	ctx context.Context, own map[string]history.ConfigLog, refs []journal.CaseRef,
 ) ([]history.Journal, error) {
 	journals := make([]history.Journal, len(refs))
 	byDistrict := map[string][]relative{}
@@ -72,7 +72,7 @@ func (cs *Cases) loadElsewhere(ctx context.Context, district string, relatives [
 	}
 
 	// A district that has moved to another database has left only an old copy here.
-	state, err := cs.registers.Recent(ctx, district)
+	state, err := cs.configLogs.Recent(ctx, district)
 	isGone := errors.Is(err, store.ErrNotFound) || (err == nil && state.HasLeft())
 	if isGone {
 		for _, r := range relatives {
@@ -87,7 +87,7 @@ func (cs *Cases) loadElsewhere(ctx context.Context, district string, relatives [
 }
 
 // loadJournals loads relatives of one district.
-func (cs *Cases) loadJournals(ctx context.Context, state history.Register, relatives []relative) error {
+func (cs *Cases) loadJournals(ctx context.Context, state history.ConfigLog, relatives []relative) error {
 	for page := range slices.Chunk(relatives, PageSize) {
 		keys := make([]store.Key, len(page))
 		for i := range page {
@@ -110,7 +110,7 @@ func (cs *Cases) loadJournals(ctx context.Context, state history.Register, relat
 
 // journalOf folds a relative, and finds its procedures. One that is missing or damaged is no error.
 func (cs *Cases) journalOf(
-	ctx context.Context, state history.Register, key store.Key, stored *store.Loaded,
+	ctx context.Context, state history.ConfigLog, key store.Key, stored *store.Loaded,
 ) (history.Journal, error) {
 	folded, err := cs.fold(key, stored)
 	if err != nil {
@@ -129,7 +129,7 @@ func (cs *Cases) journalOf(
 	}
 
 	number := stored.Number.String()
-	return history.Journal{Entries: folded.Entries, Register: state, Machine: machine, Former: former, Number: number}, nil
+	return history.Journal{Entries: folded.Entries, ConfigLog: state, Machine: machine, Former: former, Number: number}, nil
 }
 
 // History returns the history of the loaded case, with its relatives, under the register and at the instant by which
@@ -147,9 +147,9 @@ func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 
 	// Another writer may have made the journal longer, or a restore shorter. Commit then finds the decision stale.
 	entries := journal.Entries[:min(int(loaded.Case.Seq), len(journal.Entries))]
-	now := calendar.Later(directory.AfterLastRecord(loaded.register, tx.target.At), loaded.Case.At)
+	now := calendar.Later(directory.AfterLastRecord(loaded.configLog, tx.target.At), loaded.Case.At)
 
-	h, err := history.Of(loaded.register, loaded.Machine, entries, now, former...)
+	h, err := history.Of(loaded.configLog, loaded.Machine, entries, now, former...)
 	if err != nil {
 		return nil, err
 	}

@@ -11,10 +11,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/concurrent"
+	"github.com/motcua/motcua/engine/internal/configlog"
 	"github.com/motcua/motcua/engine/internal/node/directory"
 	"github.com/motcua/motcua/engine/internal/record"
-	"github.com/motcua/motcua/engine/internal/register"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -41,9 +43,9 @@ type Target struct {
 // Result is the outcome of a transaction. A refused command is a result, not an error.
 type Result struct {
 	// Entries are the committed entries, including those that fell due before the command.
-	Entries []casefile.Entry
+	Entries []journal.Entry
 	// Entry points to the command's own entry in Entries. It is nil if there is none.
-	Entry *casefile.Entry
+	Entry *journal.Entry
 	// After is the case with Entries applied, Head is the hash of the last of them, and Number is
 	// the case's number. All are zero if nothing was committed.
 	After  *casefile.Case
@@ -79,8 +81,8 @@ type Txn struct {
 	unlock           func()
 	unlockAssignment func() // nil unless LockAssignment has succeeded
 	reloads          int
-	command          *casefile.Command
-	decision         casefile.Decision
+	command          *decider.Command
+	decision         decider.Decision
 	rejected         error // the refusal or error of the last Decide
 }
 
@@ -114,18 +116,18 @@ func (tx *Txn) Close() {
 
 // Decide fires the timers that are due in the loaded case and then decides cmd. A nil cmd only
 // fires the timers. Decide neither reads nor writes the store.
-func (tx *Txn) Decide(cmd *casefile.Command) {
+func (tx *Txn) Decide(cmd *decider.Command) {
 	loaded := tx.Loaded
-	reg := loaded.register
+	reg := loaded.configLog
 	now := directory.AfterLastRecord(reg, tx.target.At)
 
 	tx.command = cmd
-	tx.rejected = casefile.DecideIn(loaded.Machine, reg, reg.Timeline, loaded.Case, cmd, now, &tx.decision)
+	tx.rejected = decider.DecideIn(loaded.Machine, reg, reg.Timeline, loaded.Case, cmd, now, &tx.decision)
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
 }
 
 // Candidates returns the officers among whom the caller may choose an assignee for the command of the last Decide; see
-// [casefile.Decision.Candidates]. It returns nil if that command was rejected.
+// [decider.Decision.Candidates]. It returns nil if that command was rejected.
 func (tx *Txn) Candidates() []string {
 	if tx.rejected != nil {
 		return nil
@@ -148,36 +150,36 @@ func (tx *Txn) LockAssignment(ctx context.Context, district string) error {
 
 // HasEntry reports whether the journal of the loaded case has the entry that base names. That includes the entries of
 // timers that are due, because a query shows them before they are stored. Call it before Decide.
-func (tx *Txn) HasEntry(ctx context.Context, base record.Base) (bool, error) {
+func (tx *Txn) HasEntry(ctx context.Context, etag record.ETag) (bool, error) {
 	switch lastSeq := tx.Loaded.Case.Seq; {
-	case base.Seq < lastSeq:
-		return tx.hasEarlierEntry(ctx, base)
-	case base.Seq > lastSeq:
-		return tx.hasDueEntry(base)
+	case etag.Seq < lastSeq:
+		return tx.hasEarlierEntry(ctx, etag)
+	case etag.Seq > lastSeq:
+		return tx.hasDueEntry(etag)
 	default:
-		return record.NewBase(lastSeq, tx.Loaded.head) == base, nil
+		return record.NewETag(lastSeq, tx.Loaded.head) == etag, nil
 	}
 }
 
 // hasEarlierEntry is HasEntry for an entry before the last. The loaded case has only the hash of the last, so it reads
 // the journal.
-func (tx *Txn) hasEarlierEntry(ctx context.Context, base record.Base) (bool, error) {
-	for rec, err := range tx.cases.store.Journal(ctx, tx.target.District, tx.target.Case, base.Seq-1) {
+func (tx *Txn) hasEarlierEntry(ctx context.Context, etag record.ETag) (bool, error) {
+	for rec, err := range tx.cases.store.Journal(ctx, tx.target.District, tx.target.Case, etag.Seq-1) {
 		if err != nil {
 			return false, err
 		}
-		return record.NewBase(rec.Seq, rec.Hash) == base, nil
+		return record.NewETag(rec.Seq, rec.Hash) == etag, nil
 	}
 	return false, nil
 }
 
 // hasDueEntry is HasEntry for an entry after the last. It fires the due timers in memory, and hashes their entries.
-func (tx *Txn) hasDueEntry(base record.Base) (bool, error) {
+func (tx *Txn) hasDueEntry(etag record.ETag) (bool, error) {
 	seq := tx.Loaded.Case.Seq
 	head := tx.Loaded.head
 
 	tx.Decide(nil)
-	for i := 0; i < len(tx.decision.Entries) && seq < base.Seq; i++ {
+	for i := 0; i < len(tx.decision.Entries) && seq < etag.Seq; i++ {
 		rec, err := record.EncodeEntry(head, &tx.decision.Entries[i])
 		if err != nil {
 			return false, err
@@ -185,7 +187,7 @@ func (tx *Txn) hasDueEntry(base record.Base) (bool, error) {
 		seq = rec.Seq
 		head = rec.Hash
 	}
-	return record.NewBase(seq, head) == base, nil
+	return record.NewETag(seq, head) == etag, nil
 }
 
 // Commit makes the decision durable, and stores private with the command's entry. If the
@@ -261,7 +263,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
 	cases := tx.cases
 	key := tx.target.Key
-	known := tx.Loaded.register
+	known := tx.Loaded.configLog
 
 	change, err := tx.encode(private)
 	if err != nil {
@@ -272,18 +274,18 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 	// since its register was read, so read it again before refusing. A node without a guard
 	// only copies or projects, and may still write.
 	if known.HasLeft() && cases.epochs.IsGuarding() {
-		latest, err := cases.registers.Refresh(ctx, key.District)
+		latest, err := cases.configLogs.Refresh(ctx, key.District)
 		if err != nil {
 			return false, err
 		}
 		if latest != known {
 			return true, nil
 		}
-		return false, fmt.Errorf("%q: %w", key.District, register.ErrLeft)
+		return false, fmt.Errorf("%q: %w", key.District, configlog.ErrLeft)
 	}
 
 	// A restore during this call may have ended the caller's session.
-	if err := cases.registers.CheckPins(ctx, known); err != nil {
+	if err := cases.configLogs.CheckPins(ctx, known); err != nil {
 		return false, err
 	}
 
@@ -317,7 +319,7 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict *store.Outcome) error {
 	cases := tx.cases
 	district := tx.target.District
-	known := tx.Loaded.register
+	known := tx.Loaded.configLog
 
 	// A conflict on a cached case suggests that another node writes to this district too. More cached cases would then
 	// cause more conflicts, so markShared pauses the caching.
@@ -327,17 +329,17 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 
 	// A conflict usually means that another writer changed the case. If the case is still at the
 	// expected seq, either the register has grown or the database was restored. A stored register
-	// that is shorter than the one that was read points to a restore, too. CheckRegister begins a new
+	// that is shorter than the one that was read points to a restore, too. CheckConfigLog begins a new
 	// epoch if the store has indeed lost the register on which the decision rested.
 	caseUnchanged := conflict.Seq == change.Expect
-	registerShrank := conflict.Register < known.Position
-	if caseUnchanged || registerShrank {
-		if err := cases.epochs.CheckRegister(ctx, known); err != nil {
+	configLogShrank := conflict.ConfigLog < known.Position
+	if caseUnchanged || configLogShrank {
+		if err := cases.epochs.CheckConfigLog(ctx, known); err != nil {
 			return err
 		}
 	}
 
-	_, err := cases.registers.Refresh(ctx, district)
+	_, err := cases.configLogs.Refresh(ctx, district)
 	return err
 }
 
@@ -388,7 +390,7 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 		}
 		// The case keeps the commitment of an erased file, but no private value matches it any more.
 		if record.Find(private, issued.Commitment) == nil {
-			tx.rejected = casefile.NoFileToIssue(tx.Loaded.Machine, tx.Loaded.Case, entry.Event, issued.Name)
+			tx.rejected = decider.NoFileToIssue(tx.Loaded.Machine, tx.Loaded.Case, entry.Event, issued.Name)
 			tx.decision.Entries = nil
 			tx.Result = Result{}
 			return nil
@@ -426,11 +428,11 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	}
 
 	// A new record of the register may allow the command. Refresh returns the same pointer if there is none.
-	latest, err := tx.cases.registers.Refresh(ctx, tx.target.District)
+	latest, err := tx.cases.configLogs.Refresh(ctx, tx.target.District)
 	if err != nil {
 		return false, err
 	}
-	return latest != tx.Loaded.register, nil
+	return latest != tx.Loaded.configLog, nil
 }
 
 // encode turns the decision into a change for the store.
@@ -438,11 +440,11 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 	loaded := tx.Loaded
 	entries := tx.decision.Entries
 	change := store.Change{
-		Expect:   loaded.Case.Seq,
-		Since:    loaded.Case.At,
-		Register: loaded.register.Position,
-		Epoch:    loaded.register.Epoch().At,
-		Fence:    tx.target.Fence,
+		Expect:    loaded.Case.Seq,
+		Since:     loaded.Case.At,
+		ConfigLog: loaded.configLog.Position,
+		Epoch:     loaded.configLog.Epoch().At,
+		Fence:     tx.target.Fence,
 	}
 
 	head := loaded.head
@@ -489,7 +491,7 @@ func (tx *Txn) number() store.Number {
 
 	number := tx.target.Number
 	if number.Count == 0 {
-		number.Series = loaded.register.Series(tx.decision.Entries[0].At, loaded.Machine.Confidential)
+		number.Series = loaded.configLog.Series(tx.decision.Entries[0].At, loaded.Machine.Confidential)
 	}
 	return number
 }
@@ -540,7 +542,7 @@ func (tx *Txn) Reload(ctx context.Context) (err error) {
 }
 
 // entryOf returns the entry that cmd made, or nil.
-func entryOf(cmd *casefile.Command, entries []casefile.Entry) *casefile.Entry {
+func entryOf(cmd *decider.Command, entries []journal.Entry) *journal.Entry {
 	if cmd == nil {
 		return nil
 	}
@@ -555,13 +557,13 @@ func entryOf(cmd *casefile.Command, entries []casefile.Entry) *casefile.Entry {
 
 // isEntryOf reports whether cmd made an entry. A message between cases has no command id, so its entry is recognised
 // by kind and event.
-func isEntryOf(cmd *casefile.Command, entry *casefile.Entry) bool {
+func isEntryOf(cmd *decider.Command, entry *journal.Entry) bool {
 	if cmd.ID != "" {
 		return entry.Command == cmd.ID
 	}
 
 	switch entry.Kind {
-	case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased, casefile.Corrected:
+	case journal.Opened, journal.ChildEnded, journal.Notified, journal.Erased, journal.Corrected:
 		return entry.Event == cmd.Event
 	default:
 		return false

@@ -5,13 +5,15 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/decider"
 	"github.com/motcua/motcua/engine/internal/record"
+	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // MarkUnchanged sets cmd.Unchanged for the loaded case. given are the private values that come with the command, which
 // may be nil. Call it before Decide.
-func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *casefile.Command, given []store.PrivateValue) error {
+func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []store.PrivateValue) error {
 	documents := documentsOf(cmd)
 	if len(documents) == 0 {
 		return nil
@@ -50,9 +52,9 @@ func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *casefile.Command, given [
 }
 
 // documentsOf returns the documents that a command brings, from its sender or from a relative of the case.
-func documentsOf(cmd *casefile.Command) []casefile.Document {
+func documentsOf(cmd *decider.Command) []journal.Document {
 	switch {
-	case cmd == nil, cmd.Event == casefile.EventErase:
+	case cmd == nil, cmd.Event == journal.EventErase:
 		return nil
 	case cmd.End != nil:
 		return cmd.End.Documents
@@ -68,9 +70,9 @@ func documentsOf(cmd *casefile.Command) []casefile.Document {
 func (cs *Cases) privateOfPredecessor(ctx context.Context, c *casefile.Case) []store.PrivateValue {
 	// A voided case is not in the trail. Its replacement is compared with the case before it, if there is one, or the
 	// void would hide the new file of a refiling.
-	earlier := casefile.CaseRef{District: c.Predecessor.District, Case: c.Follows}
-	if trail := c.Predecessor.Trail; len(trail) > 0 {
-		earlier = trail[len(trail)-1].CaseRef
+	earlier := journal.CaseRef{District: c.Predecessor.District, Case: c.Follows}
+	if chain := c.Predecessor.EarlierCases; len(chain) > 0 {
+		earlier = chain[len(chain)-1].CaseRef
 	}
 	if earlier.District == "" {
 		return nil

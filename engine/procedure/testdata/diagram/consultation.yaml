@@ -14,7 +14,7 @@ documents:
   question: Văn bản hỏi ý kiến | Letter with the question
   drawings: Bản vẽ | Drawings
   opinion: Văn bản trả lời | Opinion
-clocks:
+timers:
   answer:
     title: Thời hạn trả lời | Time limit to answer
     basis: ["Luật Xây dựng 2014, Điều 102"]
@@ -26,7 +26,7 @@ states:
     owner: consulted
     duty: "Nghiên cứu, trả lời bằng văn bản | Study the question, answer in writing"
     within: 12 days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, needs: [opinion], issues: notice, to: agreed}
       object: {title: Không đồng ý | Object, needs: [opinion, reason], issues: notice, to: objected}
       silence: {title: Không trả lời là đồng ý | Silence is agreement, after: expiry, to: silent}

@@ -22,7 +22,7 @@ data:
   owner_name: {type: string, personal: true, title: Họ tên chủ đầu tư | Owner}
   floors: {type: integer, title: Số tầng | Floors}
   proposal: {type: enum, values: [grant, refuse], title: Đề xuất | Proposal}
-clocks:
+timers:
   legal:
     title: Thời hạn cấp giấy phép | Time limit for the permit
     basis: ["Luật Xây dựng 2014 (sửa đổi 2020), Điều 102 khoản 1"]
@@ -39,14 +39,14 @@ states:
     owner: one_stop
     duty: "Kiểm tra thành phần hồ sơ, cấp giấy tiếp nhận | Check that the dossier is complete, give a receipt"
     within: 4 working hours
-    moves:
+    transitions:
       accept: {title: Tiếp nhận | Accept, issues: receipt, to: check}
       decline: {title: Từ chối tiếp nhận | Decline, needs: [reason], issues: refusal, to: refused}
   check:
     owner: appraiser
     duty: "Kiểm tra hồ sơ, kiểm tra thực địa | Check the dossier, inspect the site"
     within: 4 days
-    moves:
+    transitions:
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Request supplement (once), needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       inspected:
         title: Xong kiểm tra thực địa | Site inspected
@@ -59,7 +59,7 @@ states:
     duty: Theo dõi việc bổ sung hồ sơ | Follow up the supplement
     waits_for: applicant
     within: 90 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: [drawings, "land_title?"], to: check}
       lapse: {title: Hết hạn bổ sung | Supplement never came, after: expiry, issues: notice, to: lapsed}
   consult:
@@ -69,13 +69,13 @@ states:
     within: 12 days
     opens:
       fire: {procedure: consultation, at: fire_police, with: {question: application, drawings: drawings}}
-    moves:
+    transitions:
       answered: {title: Đủ ý kiến | All answers in, after: all children, to: draft}
   draft:
     owner: appraiser
     duty: "Dự thảo kết quả, trình ký | Draft the result, submit for signature"
     within: 2 days
-    moves:
+    transitions:
       submit:
         title: Trình ký | Submit for signature
         needs: [draft_result, proposal]
@@ -86,7 +86,7 @@ states:
     owner: signer
     duty: "Ký kết quả hoặc trả lại dự thảo | Sign the result or send the draft back"
     within: 2 days
-    moves:
+    transitions:
       sign:
         title: Ký | Sign
         not_by: [inspected, submit]
@@ -99,7 +99,7 @@ states:
     duty: "Thu phí, trả giấy phép | Take the fee, hand over the permit"
     waits_for: applicant
     within: Chủ đầu tư đến nhận lúc nào cũng được | The owner may collect at any time
-    moves:
+    transitions:
       give_result: {title: Trả kết quả | Hand over, issues: result, to: granted}
   granted: {title: Đã cấp giấy phép | Permit granted, outcome: done}
   refused: {title: Từ chối | Refused, outcome: refused}

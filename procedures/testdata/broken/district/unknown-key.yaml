@@ -17,5 +17,5 @@ roles:
 procedures:
   certified-copy:
     version: 2
-    moves: {}
+    transitions: {}
     roles: {signer: [ubnd]}

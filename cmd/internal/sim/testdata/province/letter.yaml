@@ -4,7 +4,7 @@ version: $VERSION
 title: Thư | Letter
 legal: {basis: [Luật]}
 roles: {desk: Một cửa | Desk}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật], within: $DAYS working days}
 open: {title: Nộp | File, by: desk, issues: receipt, to: work}
 states:
@@ -12,6 +12,6 @@ states:
     owner: desk
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -15,7 +15,7 @@ states:
     owner: adviser
     duty: Trả lời | Answer
     within: 1 working day
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, needs: [figure], to: agreed}
       object: {title: Không đồng ý | Object, needs: ["figure?"], to: objected}
       silence: {title: Im lặng | Silence, after: expiry, to: silent}

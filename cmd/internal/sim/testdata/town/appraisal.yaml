@@ -14,7 +14,7 @@ states:
     owner: examiner
     duty: Trả lời | Answer
     within: 2 working days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, needs: [figure], to: agreed}
       object: {title: Không đồng ý | Object, needs: ["figure?"], to: objected}
   agreed: {title: Đồng ý | Agreed, outcome: done, national_status: 9}

@@ -16,7 +16,7 @@ data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   place: {type: district, title: Xã có đất | Ward of the plot}
   floors: {type: integer, title: Số tầng | Floors}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Đất đai 2024], within: $DAYS working days}
 open: {title: Nộp | File, by: [desk, applicant], needs: [owner, place, floors], issues: receipt, to: consult}
 everywhere:
@@ -31,7 +31,7 @@ states:
     opens:
       fire: {at: brigade, when: data.floors > 2, within: 1 working day, silence: agrees, with: {floors: floors}}
       water: {at: waterworks, within: 1 working day, silence: agrees, with: {owner: owner}}
-    moves:
+    transitions:
       answered: {title: Đã có ý kiến | Answered, after: all children, to: at_ward}
       halt: {title: Tạm dừng | Halt, needs: [reason], at_most: 2, suspends: 2 working days}
   at_ward:
@@ -43,7 +43,7 @@ states:
     steps:
       check: {owner: examiner, within: 8 working hours, duty: Kiểm tra | Check}
       post: {owner: signer, within: 4 working hours, duty: Niêm yết | Post}
-    moves:
+    transitions:
       posted: {title: Đã niêm yết | Posted, to: at_registry}
       return_case: {title: Trả hồ sơ | Return, needs: [reason], sends_back: true, to: amend}
       halt: {needs: [reason], at_most: 2, suspends: 2 working days}
@@ -55,7 +55,7 @@ states:
     within: 1 working day
     steps:
       enter: {owner: examiner, duty: Vào sổ | Enter}
-    moves:
+    transitions:
       registered: {title: Đã vào sổ | Registered, to: decide}
       return_case: {needs: [reason], sends_back: true, to: amend}
   amend:
@@ -63,14 +63,14 @@ states:
     owner: examiner
     duty: Sửa hồ sơ | Amend
     within: 1 working day
-    moves:
+    transitions:
       resend: {title: Gửi lại | Send again, needs: ["floors?"], to: consult}
   decide:
     national_status: 4
     owner: signer
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, needs: ["floors?"], issues: result, to: done}
       measure: {title: Đo lại | Measure, needs: [floors], at_most: 2}
   done: {title: Đã cấp | Issued, outcome: done, national_status: 9}

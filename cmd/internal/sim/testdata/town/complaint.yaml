@@ -9,7 +9,7 @@ roles: {reception: Tiếp công dân | Reception, inspector: Xác minh | Inspect
 data:
   owner: {type: string, personal: true, title: Người tố cáo | Complainant}
 loop_policy: {at_most: 1, refuse: Hãy trao đổi trực tiếp | Talk to each other}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Tố cáo 2018], within: $DAYS working days}
 open: {title: Tiếp nhận | Receive, by: reception, needs: [owner], issues: receipt, to: classify}
 states:
@@ -18,14 +18,14 @@ states:
     owner: reception
     duty: Phân loại | Classify
     within: 1 working day
-    moves:
+    transitions:
       propose: {title: Đề xuất | Propose, to: verify}
   verify:
     national_status: 4
     owner: inspector
     duty: Xác minh | Verify
     within: 2 working days
-    moves:
+    transitions:
       conclude: {title: Kết luận | Conclude, issues: result, to: concluded}
       send_back: {title: Trả lại | Send back, sends_back: true, needs: [reason], to: classify}
   concluded: {title: Đã kết luận | Concluded, outcome: done, national_status: 9}

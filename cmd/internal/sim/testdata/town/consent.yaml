@@ -7,7 +7,7 @@ legal: {basis: [Luật Xây dựng 2014]}
 roles: {desk: Một cửa | Desk, examiner: Thẩm định | Examiner, signer: Người ký | Signatory, police: Công an | Police}
 data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Xây dựng 2014], within: $DAYS working days}
 open: {title: Nộp | File, by: [desk, applicant], needs: [owner], issues: receipt, to: opinions}
 everywhere:
@@ -22,7 +22,7 @@ states:
     opens:
       fire: {procedure: opinion, at: police, with: {owner: owner}}
       roads: {procedure: opinion, at: signer, with: {owner: owner}}
-    moves:
+    transitions:
       answered:
         title: Đã có ý kiến | Answered
         after: all children
@@ -32,7 +32,7 @@ states:
     owner: examiner
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done, national_status: 9}
   refused: {title: Bị từ chối | Refused, outcome: refused, national_status: 9}

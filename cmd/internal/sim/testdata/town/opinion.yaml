@@ -14,7 +14,7 @@ states:
     owner: adviser
     duty: Trả lời | Answer
     within: 2 working days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, to: agreed}
       object: {title: Không đồng ý | Object, to: objected}
       recall: {title: Thu hồi | Recall, by: parent, to: recalled}

@@ -12,7 +12,7 @@ data:
   neighbour: {type: string, personal: true, title: Hộ liền kề | Neighbour}
   floors: {type: integer, by: applicant, search: true, title: Số tầng | Floors}
 loop_policy: {at_most: 1, refuse: Hãy trao đổi trực tiếp | Talk to each other}
-clocks:
+timers:
   legal:
     title: Thời hạn | Time limit
     basis: [Luật Xây dựng 2014]
@@ -29,7 +29,7 @@ states:
     owner: examiner
     duty: Thẩm định | Examine
     within: 2 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit, to: $SIGN}
       visit: {title: Đến xem | Visit, needs: [neighbour], at_most: 1}
       waive: {title: Miễn phép | Waive, when: data.floors < 2, to: collect}
@@ -42,7 +42,7 @@ states:
     duty: Chờ bổ sung | Await the papers
     waits_for: applicant
     within: 2 days
-    moves:
+    transitions:
       bring: {title: Nộp bổ sung | Bring papers, by: [applicant, desk], needs: ["form?", "plan?"]}
       supplied: {title: Đã bổ sung | Supplied, to: examine}
       lapse: {title: Hết hạn | Lapse, after: expiry, to: lapsed}
@@ -51,7 +51,7 @@ states:
     owner: signer
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, not_by: [submit], to: collect}
       refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: refused}
       send_back: {title: Trả lại | Send back, sends_back: true, needs: [reason], to: examine}
@@ -61,7 +61,7 @@ states:
     duty: Trả kết quả | Hand over
     waits_for: applicant
     within: 2 days
-    moves:
+    transitions:
       give: {title: Trả | Give, issues: result, to: done}
       shelve: {title: Lưu kho | Shelve, after: expiry, when: data.floors < 2, to: lapsed}
   done: {title: Đã cấp | Issued, outcome: done, national_status: 9}

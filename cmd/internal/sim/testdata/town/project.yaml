@@ -10,7 +10,7 @@ data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   fire: {type: integer, title: Số lối thoát | Exits}
   land: {type: integer, title: Diện tích | Area}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Xây dựng 2014], within: $DAYS working days}
 open: {title: Nộp | File, by: [desk, applicant], needs: [owner], issues: receipt, to: opinions}
 everywhere:
@@ -26,7 +26,7 @@ states:
       fire: {procedure: advice, at: police, with: {owner: owner}, returns: {fire: figure}}
       land: {procedure: appraisal, at: examiner, when: visits.opinions != 3, returns: {land: figure}}
 $ROADS      roads: {procedure: advice, at: signer, when: visits.opinions == 1}
-    moves:
+    transitions:
       objected: {title: Có phản đối | Objected, after: any child, when: "'refused' in outcomes", to: review}
       answered: {title: Đã có ý kiến | Answered, after: all children, to: review}
       stop: {title: Thôi chờ | Stop waiting, to: review}
@@ -35,7 +35,7 @@ $ROADS      roads: {procedure: advice, at: signer, when: visits.opinions == 1}
     owner: desk
     duty: Xem xét | Review
     within: 1 working day
-    moves:
+    transitions:
       grant: {title: Chấp thuận | Grant, when: "!('refused' in outcomes)", issues: result, to: done}
       again: {title: Hỏi lại | Ask again, at_most: 4, to: opinions}
       overrule: {title: Vẫn chấp thuận | Overrule, by: signer, needs: [reason], issues: result, to: done}

@@ -9,7 +9,7 @@ data:
   owner: {type: string, personal: true, title: Chủ hộ | Owner}
   plot: {type: integer, title: Số thửa | Plot}
   extract: {type: string, title: Trích lục | Extract}
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Luật Đất đai 2024], within: $DAYS working days}
 open: {title: Nộp | File, by: [desk, applicant], needs: [owner, plot], issues: receipt, to: lookup}
 states:
@@ -19,7 +19,7 @@ states:
     duty: Tra sổ đất | Look the plot up
     task: lookup
     within: 30 minutes
-    moves:
+    transitions:
       found: {title: Đã thấy | Found, by: program, needs: [extract], to: decide}
       silent: {title: Không trả lời | No answer, after: expiry, to: decide}
   decide:
@@ -27,7 +27,7 @@ states:
     owner: examiner
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, to: done}
       again: {title: Tra lại | Look up again, needs: [plot], at_most: 3, to: lookup}
   done: {title: Xong | Done, outcome: done, national_status: 9}

@@ -5,7 +5,7 @@ title: Cấp bản sao | Copy
 legal: {basis: [Mẫu]}
 roles:
   desk: Một cửa | One-stop desk
-clocks:
+timers:
   legal: {title: Thời hạn | Time limit, basis: [Mẫu], within: 3 working days}
 open: {title: Tiếp nhận | Receive, by: [desk], issues: receipt, to: work}
 states:
@@ -13,6 +13,6 @@ states:
     owner: desk
     duty: Cấp bản sao | Issue the copy
     within: 3 working days
-    moves:
+    transitions:
       issue: {title: Cấp | Issue, issues: result, to: done}
   done: {title: Đã cấp | Issued, outcome: done}

@@ -6,7 +6,7 @@ legal: {basis: [Mẫu của ngôn ngữ]}
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
   checker: Chuyên viên | Officer
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 5 working days}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: check}
 states:
@@ -14,6 +14,6 @@ states:
     owner: checker
     duty: Giải quyết hồ sơ | Settle the case
     within: 5 working days
-    moves:
+    transitions:
       settle: {title: Giải quyết | Settle, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

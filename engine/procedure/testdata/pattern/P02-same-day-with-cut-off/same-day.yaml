@@ -5,7 +5,7 @@ title: Giải quyết trong ngày | Same day
 legal: {basis: [Mẫu của ngôn ngữ]}
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-clocks:
+timers:
   legal: {title: Thời hạn trong ngày | Same-day limit, basis: [Mẫu], within: same day cut-off 15:00}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: compare}
 states:
@@ -13,6 +13,6 @@ states:
     owner: one_stop
     duty: Đối chiếu và chứng thực | Compare and certify
     within: same day cut-off 15:00
-    moves:
+    transitions:
       certify: {title: Chứng thực | Certify, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

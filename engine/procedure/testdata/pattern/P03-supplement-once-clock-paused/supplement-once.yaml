@@ -8,7 +8,7 @@ roles:
   checker: Chuyên viên | Officer
 documents:
   land_title: Giấy tờ về đất | Proof of land-use right
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 5 working days, paused_in: [supplement]}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: check}
 states:
@@ -16,14 +16,14 @@ states:
     owner: checker
     duty: Kiểm tra hồ sơ | Check the dossier
     within: 3 working days
-    moves:
+    transitions:
       request_supplement: {title: Yêu cầu bổ sung | Request supplement, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       pass: {title: Trình | Pass on, to: draft}
   draft:
     owner: checker
     duty: Dự thảo kết quả | Draft the result
     within: 2 working days
-    moves:
+    transitions:
       request_supplement: {needs: [reason, lacks], at_most: 1, issues: supplement_request, to: supplement}
       settle: {title: Giải quyết | Settle, issues: result, to: done}
   supplement:
@@ -31,7 +31,7 @@ states:
     duty: Theo dõi việc bổ sung | Follow up the supplement
     waits_for: applicant
     within: 30 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: [applicant, one_stop], needs: [land_title], to: check}
       lapse: {title: Hết hạn bổ sung | Lapsed, after: expiry, issues: notice, to: lapsed}
   done: {title: Xong | Done, outcome: done}

@@ -14,7 +14,7 @@ states:
     duty: Theo dõi việc bổ sung | Follow up the supplement
     waits_for: applicant
     within: 90 days
-    moves:
+    transitions:
       supplied: {title: Đã bổ sung | Supplied, by: applicant, needs: [paper], to: done}
       lapse: {title: Hết hạn bổ sung | Lapsed, after: expiry, issues: notice, to: lapsed}
   done: {title: Xong | Done, outcome: done}

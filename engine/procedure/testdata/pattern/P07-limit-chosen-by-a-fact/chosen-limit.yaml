@@ -7,7 +7,7 @@ roles:
   reception: Ban Tiếp công dân | Citizen reception office
 data:
   remote_area: {type: boolean, title: Vùng sâu vùng xa | Remote area}
-clocks:
+timers:
   resolution:
     title: Thời hạn giải quyết | Time limit to resolve
     basis: [Mẫu]
@@ -18,7 +18,7 @@ states:
     owner: reception
     duty: Xác minh và giải quyết | Verify and resolve
     within: 30 days
-    moves:
+    transitions:
       correct: {title: Sửa địa bàn | Correct the area, needs: [remote_area]}
       resolve: {title: Giải quyết | Resolve, issues: result, to: resolved}
   resolved: {title: Đã giải quyết | Resolved, outcome: done}

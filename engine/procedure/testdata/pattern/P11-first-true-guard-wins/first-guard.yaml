@@ -14,7 +14,7 @@ states:
     owner: one_stop
     duty: Phân loại | Sort
     within: 1 working day
-    moves:
+    transitions:
       sorted:
         title: Đã phân loại | Sorted
         choose:

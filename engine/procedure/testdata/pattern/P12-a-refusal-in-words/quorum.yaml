@@ -14,7 +14,7 @@ states:
     owner: council
     duty: Họp và kết luận | Meet and conclude
     within: 10 days
-    moves:
+    transitions:
       conclude:
         title: Kết luận | Conclude
         needs: [present]

@@ -15,7 +15,7 @@ states:
     within: 15 days
     opens:
       fire: {procedure: opinion, at: fire_police}
-    moves:
+    transitions:
       answered:
         title: Có ý kiến | Answer in
         after: all children

@@ -17,7 +17,7 @@ states:
     opens:
       police: {procedure: agency, at: police}
       health: {procedure: agency, at: health}
-    moves:
+    transitions:
       all_ended:
         title: Hai cơ quan đã xong | Both have ended
         after: all children

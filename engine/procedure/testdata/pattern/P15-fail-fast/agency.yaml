@@ -11,7 +11,7 @@ states:
     owner: consulted
     duty: Đồng ý hoặc từ chối | Agree or refuse
     within: 5 working days
-    moves:
+    transitions:
       agree: {title: Đồng ý | Agree, issues: result, to: agreed}
       object: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: objected}
   agreed: {title: Đồng ý | Agreed, outcome: done}

@@ -17,7 +17,7 @@ states:
     opens:
       police: {procedure: agency, at: police}
       health: {procedure: agency, at: health}
-    moves:
+    transitions:
       all_ended: {title: Hai cơ quan đã xong | Both have ended, after: all children, to: collect}
       one_refused: {title: Một cơ quan từ chối | One has refused, after: any child, when: "'refused' in outcomes", issues: notice, to: stop}
   collect: {title: Đủ kết quả | All results, outcome: done}

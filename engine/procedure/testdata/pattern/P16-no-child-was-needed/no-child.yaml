@@ -17,12 +17,12 @@ states:
     within: 6 working days
     opens:
       police: {procedure: agency, at: police, when: data.risky}
-    moves:
+    transitions:
       all_ended: {title: Đủ ý kiến | All answers in, after: all children, to: sign}
   sign:
     owner: appraiser
     duty: Ký | Sign
     within: 1 working day
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

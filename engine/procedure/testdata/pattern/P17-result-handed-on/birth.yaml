@@ -13,6 +13,6 @@ states:
     owner: registrar
     duty: Đăng ký và cấp số định danh | Register and give the number
     within: 1 working day
-    moves:
+    transitions:
       register: {title: Đăng ký | Register, needs: [personal_number], issues: result, to: registered}
   registered: {title: Đã đăng ký | Registered, outcome: done}

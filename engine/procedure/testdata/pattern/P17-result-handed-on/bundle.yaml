@@ -18,7 +18,7 @@ states:
     within: 2 working days
     opens:
       birth: {procedure: birth, at: registrar, returns: {personal_number: personal_number}}
-    moves:
+    transitions:
       registered:
         title: Đã đăng ký | Registered
         after: all children
@@ -32,7 +32,7 @@ states:
     within: 2 working days
     opens:
       residence: {procedure: residence, at: police, when: has(data.personal_number), with: {personal_number: personal_number}}
-    moves:
+    transitions:
       resident: {title: Đã đăng ký thường trú | Residence registered, after: all children, to: done}
   done: {title: Xong | Done, outcome: done}
   failed: {title: Không đăng ký được | Not registered, outcome: refused}

@@ -13,6 +13,6 @@ states:
     owner: police
     duty: Đăng ký thường trú | Register the residence
     within: 1 working day
-    moves:
+    transitions:
       register: {title: Đăng ký | Register, issues: result, to: registered}
   registered: {title: Đã đăng ký | Registered, outcome: done}

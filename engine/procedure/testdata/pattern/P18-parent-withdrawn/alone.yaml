@@ -11,6 +11,6 @@ states:
     owner: consulted
     duty: Trả lời | Answer
     within: 5 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, issues: result, to: answered}
   answered: {title: Đã trả lời | Answered, outcome: done}

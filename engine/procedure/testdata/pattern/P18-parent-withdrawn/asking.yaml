@@ -19,7 +19,7 @@ states:
     opens:
       police: {procedure: obedient, at: police}
       health: {procedure: alone, at: health}
-    moves:
+    transitions:
       all_ended: {title: Hai cơ quan đã xong | Both have ended, after: all children, to: done}
   done: {title: Xong | Done, outcome: done}
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}

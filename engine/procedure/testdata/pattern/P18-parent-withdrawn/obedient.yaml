@@ -11,7 +11,7 @@ states:
     owner: consulted
     duty: Trả lời | Answer
     within: 5 working days
-    moves:
+    transitions:
       answer: {title: Trả lời | Answer, issues: result, to: answered}
       withdraw: {title: Thôi trả lời | Stop, by: [applicant, parent], to: withdrawn}
   answered: {title: Đã trả lời | Answered, outcome: done}

@@ -14,7 +14,7 @@ states:
     duty: Kiểm tra đúng ngày hẹn | Inspect on the date
     waits_for: date
     within: until inspect_on
-    moves:
+    transitions:
       move_date: {title: Dời ngày | Move the date, needs: [reason, inspect_on], at_most: 1, issues: notice}
       inspected: {title: Đã kiểm tra | Inspected, to: done}
       missed: {title: Lỡ hẹn | Missed, after: expiry, to: missed}

@@ -12,13 +12,13 @@ states:
     owner: specialist
     duty: Giải quyết hồ sơ | Settle the case
     within: 2 working days
-    moves:
+    transitions:
       settle: {title: Giải quyết | Settle, issues: result, to: done}
       escalate: {title: Chuyển cấp trên | Escalate, after: expiry, issues: notice, to: head_review}
   head_review:
     owner: head
     duty: Quyết định thay | Decide instead
     within: 1 working day
-    moves:
+    transitions:
       settle: {issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -6,7 +6,7 @@ legal: {basis: [Mẫu của ngôn ngữ]}
 roles:
   inspector: Cơ quan xác minh | Verifying office
   decider: Người giải quyết | Competent authority
-clocks:
+timers:
   resolution: {title: Thời hạn giải quyết | Time limit to resolve, basis: [Mẫu], within: 30 days}
 open: {title: Thụ lý | Accept, by: inspector, issues: receipt, to: verify}
 everywhere:
@@ -16,6 +16,6 @@ states:
     owner: inspector
     duty: Xác minh và giải quyết | Verify and resolve
     within: 30 days
-    moves:
+    transitions:
       resolve: {title: Giải quyết | Resolve, issues: result, to: resolved}
   resolved: {title: Đã giải quyết | Resolved, outcome: done}

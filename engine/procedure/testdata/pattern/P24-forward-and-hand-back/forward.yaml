@@ -14,13 +14,13 @@ states:
     duty: Giải quyết hồ sơ | Settle the case
     within: 5 working days
     forward_to: [expert]
-    moves:
+    transitions:
       submit: {title: Trình | Submit, to: review}
   review:
     owner: expert
     duty: Xem lại | Review
     within: 2 working days
-    moves:
+    transitions:
       approve: {title: Đồng ý | Approve, issues: result, to: done}
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: work}
   done: {title: Xong | Done, outcome: done}

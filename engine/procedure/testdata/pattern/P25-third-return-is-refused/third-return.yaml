@@ -13,13 +13,13 @@ states:
     owner: drafter
     duty: Soạn và trình ký | Draft and submit
     within: 2 working days
-    moves:
+    transitions:
       submit: {title: Trình ký | Submit, to: sign}
   sign:
     owner: signer
     duty: Ký hoặc trả lại | Sign or send back
     within: 2 working days
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: done}
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: draft}
   done: {title: Xong | Done, outcome: done}

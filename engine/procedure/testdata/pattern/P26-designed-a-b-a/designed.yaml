@@ -12,18 +12,18 @@ states:
     owner: a
     duty: Soạn | Draft
     within: 1 working day
-    moves:
+    transitions:
       pass: {title: Chuyển kiểm tra | Pass on, to: check}
   check:
     owner: b
     duty: Kiểm tra | Check
     within: 1 working day
-    moves:
+    transitions:
       checked: {title: Đã kiểm tra | Checked, to: finish}
   finish:
     owner: a
     duty: Hoàn thiện | Finish
     within: 1 working day
-    moves:
+    transitions:
       finish: {title: Hoàn thiện | Finish, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -7,7 +7,7 @@ roles:
   one_stop: Bộ phận Một cửa | One-stop desk
 data:
   promised: {type: date, title: Ngày hẹn lại | Promised date}
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 5 working days}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: work}
 states:
@@ -15,7 +15,7 @@ states:
     owner: one_stop
     duty: Giải quyết hồ sơ | Settle the case
     within: 5 working days
-    moves:
+    transitions:
       apologise: {title: Xin lỗi và hẹn lại | Apologise, needs: [reason, promised], at_most: 1, issues: apology}
       settle: {title: Giải quyết | Settle, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -7,7 +7,7 @@ roles:
   one_stop: Bộ phận Một cửa | One-stop desk
 data:
   requester: {type: string, personal: true, title: Họ tên người yêu cầu | Name of requester}
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 2 working days}
 open: {title: Tiếp nhận | Receive, by: one_stop, needs: [requester], issues: receipt, to: work}
 states:
@@ -15,6 +15,6 @@ states:
     owner: one_stop
     duty: Giải quyết hồ sơ | Settle the case
     within: 2 working days
-    moves:
+    transitions:
       settle: {title: Giải quyết | Settle, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

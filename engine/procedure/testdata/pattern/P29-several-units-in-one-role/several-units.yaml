@@ -12,19 +12,19 @@ states:
     owner: office
     duty: Giao việc | Assign the work
     within: 1 working day
-    moves:
+    transitions:
       place: {title: Giao | Assign, to: receive}
   receive:
     owner: assignee
     duty: Nhận và làm | Take and do
     within: 5 working days
-    moves:
+    transitions:
       not_now: {title: Xin hoãn | Put off, needs: [reason], at_most: 1, to: later}
       report: {title: Báo cáo | Report, to: done}
   later:
     owner: office
     duty: Theo dõi và giao lại | Watch and give back
     within: 2 working days
-    moves:
+    transitions:
       again: {title: Giao lại | Give back, to: receive}
   done: {title: Xong | Done, outcome: done}

@@ -8,7 +8,7 @@ roles:
   checker: Chuyên viên | Officer
 documents:
   receipt_of_payment: Biên lai nộp tiền | Receipt of payment
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 4 working days}
 open: {title: Tiếp nhận | Receive, by: one_stop, issues: receipt, to: check}
 everywhere:
@@ -18,12 +18,12 @@ states:
     owner: checker
     duty: Kiểm tra | Check
     within: 2 working days
-    moves:
+    transitions:
       pass: {title: Chuyển | Pass on, to: sign}
   sign:
     owner: one_stop
     duty: Ký | Sign
     within: 2 working days
-    moves:
+    transitions:
       sign: {title: Ký | Sign, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

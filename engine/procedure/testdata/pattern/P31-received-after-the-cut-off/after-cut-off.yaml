@@ -5,7 +5,7 @@ title: Nhận sau giờ cắt | Received after the cut-off
 legal: {basis: [Mẫu của ngôn ngữ]}
 roles:
   one_stop: Bộ phận Một cửa | One-stop desk
-clocks:
+timers:
   legal: {title: Thời hạn giải quyết | Time limit, basis: [Mẫu], within: 3 working days cut-off 15:00}
 open: {title: Tiếp nhận | Receive, by: [applicant, one_stop], issues: receipt, to: work}
 states:
@@ -13,6 +13,6 @@ states:
     owner: one_stop
     duty: Giải quyết hồ sơ | Settle the case
     within: 3 working days cut-off 15:00
-    moves:
+    transitions:
       settle: {title: Giải quyết | Settle, issues: result, to: done}
   done: {title: Xong | Done, outcome: done}

@@ -1,0 +1,171 @@
+package memory
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Append implements [store.Registers].
+func (s *Store) Append(ctx context.Context, name string, expect int64, records []store.ConfigLogRecord) error {
+	if err := store.CheckConfigLog(name, expect, records); err != nil {
+		return err
+	}
+
+	return s.write(ctx, func() error {
+		district := s.districts[name]
+		if district == nil { // the first append creates the district, which is stored only if the append succeeds
+			district = newDistrict()
+		}
+		if size := int64(len(district.configLog)); size != expect {
+			return fmt.Errorf("register of %q is at %d, not %d: %w", name, size, expect, store.ErrConflict)
+		}
+
+		// Nothing can be rolled back here, so all records are checked before the first is added.
+		last := district.last
+		for _, record := range records {
+			// A record that is older than an earlier record or entry could change past decisions.
+			if record.At.Before(last) {
+				return &store.PastError{District: name, NotBefore: last}
+			}
+			last = record.At
+		}
+
+		for _, record := range records {
+			record.Bytes = bytes.Clone(record.Bytes)
+			district.configLog = append(district.configLog, record)
+			// From here on, a change that was decided in an earlier epoch is a conflict; see knewConfigLog.
+			if record.Kind == store.EpochKind {
+				district.epoch = record.At
+			}
+		}
+
+		district.last = last
+		s.advanceClock(last)
+		s.districts[name] = district
+		return nil
+	})
+}
+
+// ConfigLog implements [store.Registers].
+func (s *Store) ConfigLog(ctx context.Context, name string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
+	return func(yield func(store.ConfigLogRecord, error) bool) {
+		// Records never change, so the slice can be read after the lock is released.
+		records, err := readDistrict(ctx, s, name, func(d *district) ([]store.ConfigLogRecord, error) {
+			skipped := min(max(after, 0), int64(len(d.configLog)))
+			return d.configLog[skipped:], nil
+		})
+		if err != nil {
+			yield(store.ConfigLogRecord{}, err)
+			return
+		}
+
+		for _, record := range records {
+			record.Bytes = bytes.Clone(record.Bytes)
+			if !yield(record, nil) {
+				return
+			}
+		}
+	}
+}
+
+// PutDefinitions implements [store.Definitions].
+func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
+	if err := store.CheckDefinitions(definitions); err != nil {
+		return err
+	}
+
+	return s.write(ctx, func() error {
+		all := slices.Clone(s.definitions) // so that a conflict stores nothing
+		for _, def := range definitions {
+			if slices.ContainsFunc(all, def.Contradicts) { // this version of the procedure exists with other rules
+				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
+			}
+
+			// Putting a definition again changes nothing. The same rules with other texts are another definition.
+			isStored := slices.ContainsFunc(all, func(other store.Definition) bool {
+				return other.RulesHash == def.RulesHash && other.TextsHash == def.TextsHash
+			})
+			if !isStored {
+				def.Source = bytes.Clone(def.Source)
+				all = append(all, def)
+			}
+		}
+
+		s.definitions = all
+		return nil
+	})
+}
+
+// ListDefinitions implements [store.Definitions].
+func (s *Store) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
+	return read(ctx, s, func() (all []store.Definition, _ error) {
+		for _, d := range s.definitions[min(after, len(s.definitions)):] {
+			d.Source = bytes.Clone(d.Source)
+			all = append(all, d)
+		}
+		return all, nil
+	})
+}
+
+type itemKey struct{ kind, name string }
+
+// PutItems implements [store.Items].
+func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
+	if err := store.CheckItems(district, items); err != nil {
+		return err
+	}
+
+	return s.write(ctx, func() error {
+		if s.items[district] == nil {
+			s.items[district] = map[itemKey][]byte{}
+		}
+
+		for _, item := range items {
+			key := itemKey{item.Kind, item.Name}
+			if len(item.Value) == 0 { // an empty value deletes the item
+				delete(s.items[district], key)
+			} else {
+				s.items[district][key] = bytes.Clone(item.Value)
+			}
+		}
+		return nil
+	})
+}
+
+// Item implements [store.Items].
+func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
+	return read(ctx, s, func() ([]byte, error) {
+		if value, ok := s.items[district][itemKey{kind, name}]; ok {
+			return bytes.Clone(value), nil
+		}
+		return nil, store.ErrNotFound
+	})
+}
+
+// Items implements [store.Items]. An empty kind or district matches all.
+func (s *Store) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
+	return read(ctx, s, func() (all []store.Item, _ error) {
+		for name, items := range s.items {
+			if !matches(district, name) {
+				continue
+			}
+			for key, value := range items {
+				if matches(kind, key.kind) {
+					item := store.Item{District: name, Kind: key.kind, Name: key.name, Value: bytes.Clone(value)}
+					all = append(all, item)
+				}
+			}
+		}
+
+		slices.SortFunc(all, func(a, b store.Item) int {
+			return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
+		})
+		return all, nil
+	})
+}

@@ -1,0 +1,34 @@
+package render
+
+import (
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// UploadedAttachment is an uploaded file that no command has submitted yet.
+type UploadedAttachment struct {
+	ID   string `json:"id"`   // the id to put in a command; anyone who has the id can submit the file
+	Type string `json:"type"` // the media type, judged by the content
+	Size int64  `json:"size"` // the length of the file in bytes
+}
+
+// answerText confirms the command and summarises the case.
+func answerText(answer view.CommandResult, lang i18n.Lang) string {
+	p := NewPrinter(lang)
+	status := p.Tr("Recorded")
+	if answer.Replayed {
+		status = p.Tr("Already recorded")
+	}
+
+	p.Line("%s: %s %s, %s %d", status, p.Tr("case"), answer.Number, p.Tr("entry"), answer.Entry.Seq)
+	p.Table("", 2, p.summaryRows(&answer.Case)...)
+	p.writeEffects(answer.Effects)
+	p.writeCaveat("", answer.Caveat)
+	if answer.Warning != nil {
+		p.Line("%s.", *answer.Warning)
+	}
+	return p.String()
+}
+
+// receivedAttachmentText returns only the id.
+func receivedAttachmentText(r UploadedAttachment, _ i18n.Lang) string { return r.ID + "\n" }

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/adapters/render"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/audit"
+	"github.com/motcua/motcua/engine/errs"
+)
+
+func auditCheckpointCmd(app *app) *cobra.Command {
+	var district string
+	cmd := &cobra.Command{
+		Use:   "checkpoint",
+		Short: app.Tr("Print a seal (signed checkpoint) for a witness to keep"),
+		Long: app.Tr(`Print a seal: a signed checkpoint of a district's whole log and configuration history. A seal is a few
+lines long and contains no personal data.
+
+Send the seal to the witness before work continues. Entries that are recorded after the seal is made,
+but before the witness receives it, will look backdated.`),
+		Example: "  motcua audit checkpoint\n  motcua audit checkpoint --district phuong-hoan-kiem > today.txt",
+		Args:    cobra.NoArgs,
+		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
+			if district != "" {
+				return app.PrintResult(s.checkpointDistrict(ctx, district))
+			}
+			return app.PrintResult(s.checkpointAllDistricts(ctx))
+		}),
+	}
+
+	app.Flags(cmd).Add(&district, "--district DISTRICT", "Seal only this district (default: all)")
+	return cmd
+}
+
+// checkpointDistrict returns the seal of the district that the user typed.
+func (s *session) checkpointDistrict(ctx context.Context, district string) (audit.Checkpoint, error) {
+	// Try the text as an id first. Resolving it would pass over a district that was merged,
+	// whose log is still sealed by itself.
+	checkpointer := audit.NewCheckpointer(s.engine)
+	doc, err := checkpointer.Checkpoint(ctx, district, audit.CheckpointSizes{})
+	if !errors.Is(err, errs.ErrNotFound) {
+		return doc, err
+	}
+
+	if err := s.within(ctx, &district); err != nil {
+		return audit.Checkpoint{}, err
+	}
+	return checkpointer.Checkpoint(ctx, district, audit.CheckpointSizes{})
+}
+
+// checkpointAllDistricts returns the seal of every district that has been created.
+func (s *session) checkpointAllDistricts(ctx context.Context) (render.Checkpoints, error) {
+	checkpointer := audit.NewCheckpointer(s.engine)
+	logs, err := checkpointer.Logs(ctx)
+	if err != nil {
+		return render.Checkpoints{}, err
+	}
+
+	all := render.Checkpoints{Checkpoints: []audit.Checkpoint{}}
+	for _, district := range logs.Districts {
+		doc, err := checkpointer.Checkpoint(ctx, district, audit.CheckpointSizes{})
+		// On Citus, a district's name is entered in the directory before its first record is stored. If that record is
+		// still being written, or has failed, there is nothing to seal, and the other districts still need their seals.
+		if errors.Is(err, errs.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return render.Checkpoints{}, err
+		}
+		all.Checkpoints = append(all.Checkpoints, doc)
+	}
+	return all, nil
+}

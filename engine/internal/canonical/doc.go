@@ -1,0 +1,26 @@
+// Package canonical defines the canonical byte format of entries, the hash chain over
+// them, and salted commitments to the values that must stay out of them. It does not
+// know what an entry means: packages casefile and register build their formats on it.
+//
+// # Canonical form, version 1
+//
+//	frame   = version field*
+//	version = 0x01
+//	field   = tag length payload
+//	tag     = uvarint, at least 1; fields are in ascending order of tag,
+//	          and a list repeats its tag for each element
+//	length  = uvarint, of payload in bytes
+//	payload = uvarint | zigzag varint | UTF-8 text | 32 bytes | 0x01 (true)
+//	        | field* (a group)
+//
+// Varints are minimal, in little-endian groups of seven bits as in protocol buffers.
+// An instant is the zigzag varint of its microseconds since 1970 UTC. A field with its
+// default value (0, "", false, the zero time, 32 zero bytes, an empty group that is
+// not a list element) is omitted, so adding a field leaves the bytes of all earlier
+// frames unchanged. Each content has exactly one encoding, and Reader rejects any other.
+//
+//	w := canonical.NewWriter(nil)
+//	w.Text(1, "moved")
+//	w.Int(2, 7)
+//	hash := canonical.Hash(w.Bytes())
+package canonical

@@ -1,0 +1,4 @@
+package configlog
+
+// Checkpoint gives any record valid bytes and a valid hash.
+func (r *Record) Checkpoint() { r.checkpoint() }

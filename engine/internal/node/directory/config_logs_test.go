@@ -1,0 +1,45 @@
+package directory_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/internal/configlog"
+	"github.com/motcua/motcua/engine/internal/node/directory"
+	. "github.com/motcua/motcua/engine/internal/testcity"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// interruptedConfigLogs calls a function after each Append, before the caller learns its result.
+type interruptedConfigLogs struct {
+	store.ConfigLogs
+	afterAppend func()
+}
+
+func (r *interruptedConfigLogs) Append(
+	ctx context.Context, district string, after int64, records []store.ConfigLogRecord,
+) error {
+	defer r.afterAppend()
+	return r.ConfigLogs.Append(ctx, district, after, records)
+}
+
+// The cache is cleared when the database was rolled back. What was read or written before that must stay out of it.
+func TestARegisterFromBeforeTheCacheWasClearedIsNotCached(t *testing.T) {
+	city := VirtualCity(t)
+	interrupted := &interruptedConfigLogs{ConfigLogs: city.Store}
+	configLogs := directory.NewConfigLogs(interrupted, 0)
+	interrupted.afterAppend = configLogs.ClearCache
+
+	state, err := configLogs.Get(t.Context(), "ward")
+	Must(t, err)
+	token := configlog.Evidence(configlog.TokenKind, "1", configlog.Credential{Officer: "an"})
+	records, err := state.RecordsForEvidence([]configlog.Record{token}, "operator", Monday.Add(time.Hour))
+	Must(t, err)
+	_, err = configLogs.Append(t.Context(), state, records)
+	Must(t, err)
+
+	if cached := configLogs.Cached("ward"); cached != nil {
+		t.Errorf("the register is cached at position %d", cached.Position)
+	}
+}

@@ -1,0 +1,124 @@
+package presenter
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+)
+
+// unit describes each change to a unit. old is nil for a new unit, and now for one that was dissolved. It updates the
+// unit's title in r.units, so that later changes use the title of their time.
+func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
+	if now == nil {
+		return r.Tr("existing::unit ") + titleOf(r.units, id) + r.Tr(" dissolved")
+	}
+
+	title := now.Title.In(r.Lang)
+	if old == nil {
+		r.units[id] = title
+		return r.newUnit(title, now)
+	}
+
+	parts := r.unitDifferences(old, now)
+	oldTitle := titleOf(r.units, id)
+	r.units[id] = title  // for the changes that follow
+	if len(parts) == 0 { // as when only the other language or the order of the officers changed
+		return oldTitle + r.Tr(": wording changed")
+	}
+
+	// r.addition is set if the last part gives a detail that was empty before: it is that part without "before: none".
+	// The method lines shows it in place of the whole message, so it needs the title and the earlier parts too.
+	if r.addition != "" {
+		earlier := slices.Clone(parts[:len(parts)-1])
+		r.addition = oldTitle + ": " + strings.Join(append(earlier, r.addition), "; ")
+	}
+	return oldTitle + ": " + strings.Join(parts, "; ")
+}
+
+// newUnit describes a unit that was added, with its head, its predecessors and its officers.
+func (r *changeDescriber) newUnit(title string, unit *organisation.Unit) string {
+	var parts []string
+	if unit.Head != "" {
+		parts = append(parts, r.Tr("head ")+r.officer(unit.Head))
+	}
+	if unit.Assignment != "" {
+		parts = append(parts, r.Tr("assignment of cases")+" "+r.assignment(unit))
+	}
+	if len(unit.Succeeds) > 0 {
+		parts = append(parts, r.Tr("succeeds ")+r.titleList(&unit.Succeeds, r.units))
+	}
+	for _, officer := range unit.Officers {
+		parts = append(parts, r.officer(officer.ID)+" ("+r.titleList(&officer.Roles, r.roles)+")")
+	}
+
+	return r.added(r.Tr("unit %s added", title) + textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")))
+}
+
+// unitDifferences describes how two versions of a unit differ: first in their details, and then in their officers.
+func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string {
+	var parts []string
+	differs := func(msg i18n.Msg, was, is string) {
+		if was != is {
+			parts = append(parts, r.nowAndBefore(r.Tr(msg), was, is))
+		}
+	}
+	parent := func(u *organisation.Unit) string { return textIf(u.Parent != "", titleOf(r.units, u.Parent)) }
+
+	differs("title", old.Title.In(r.Lang), now.Title.In(r.Lang))
+	differs("part of", parent(old), parent(now))
+	differs("level", old.Level, now.Level)
+	differs("division", old.Division, now.Division)
+	differs("head", r.officer(old.Head), r.officer(now.Head))
+	differs("assignment of cases", r.assignment(old), r.assignment(now))
+	differs("telephone", old.Phone, now.Phone)
+	differs("address", old.Address, now.Address)
+	differs("of_unit::e-mail", old.Email, now.Email)
+	differs("succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
+
+	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
+		parts = append(parts, staff...)
+		// nowAndBefore leaves in r.addition a wording without "before: none", which unit puts in place of the last part.
+		// An officer who joined or left does not reset it, so that of an earlier part would replace theirs. If it does
+		// belong to the last part, clearing it merely keeps the longer wording.
+		r.addition = ""
+	}
+	return parts
+}
+
+// assignment says how the cases of a unit get an officer.
+func (r *changeDescriber) assignment(unit *organisation.Unit) string {
+	if unit.Assignment == organisation.LeastLoaded {
+		return r.Tr("to the officer with the fewest")
+	}
+	return r.Tr("assignment::by hand")
+}
+
+// officers describes who joined, who left and whose roles changed.
+func (r *changeDescriber) officers(old, now []organisation.Officer) []string {
+	find := func(list []organisation.Officer, id string) *organisation.Officer {
+		if i := slices.IndexFunc(list, func(o organisation.Officer) bool { return o.ID == id }); i >= 0 {
+			return &list[i]
+		}
+		return nil
+	}
+	roles := func(o *organisation.Officer) string { return r.titleList(&o.Roles, r.roles) }
+
+	var parts []string
+	for _, officer := range now {
+		switch was := find(old, officer.ID); {
+		case was == nil:
+			parts = append(parts, r.Tr("%s (%s) added", r.officer(officer.ID), roles(&officer)))
+		case !slices.Equal(was.Roles, officer.Roles):
+			parts = append(parts, r.nowAndBefore(r.Tr("roles of ")+r.officer(officer.ID), roles(was), roles(&officer)))
+		}
+	}
+
+	for _, officer := range old {
+		if find(now, officer.ID) == nil {
+			parts = append(parts, r.officer(officer.ID)+r.Tr(" left; before: ")+roles(&officer))
+		}
+	}
+	return parts
+}

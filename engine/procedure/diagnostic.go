@@ -1,0 +1,206 @@
+package procedure
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Diagnostic is an error or a warning about a definition.
+type Diagnostic struct {
+	Code string // such as "C28"
+	// Cause selects among the messages of a code, such as "untitled". It is often empty.
+	Cause string
+	// Path locates the error, as in "states.sign.transitions.send_back.to". List items count from 1, as
+	// in "timers.legal.within.2.when"; the only item of a set may have no number. A move of
+	// everywhere has its path there, not in each state. The file need not contain the path, so look
+	// for its longest prefix to find a position.
+	Path    string
+	Args    []string // fill {0}, {1}, … in the message; some are "Vietnamese | English"
+	Warning bool
+	Hint    i18n.Text // optional advice, added by the parser
+}
+
+// String formats the error or warning in English, with its path and code.
+func (f Diagnostic) String() string { return f.Path + ": " + f.Code + " " + f.Text().EN }
+
+// hasErrors reports whether some fault is not a warning.
+func hasErrors(diags []Diagnostic) bool {
+	return slices.ContainsFunc(diags, func(f Diagnostic) bool { return !f.Warning })
+}
+
+// sortDiagnostics sorts faults by path, code and arguments, and removes duplicates.
+func sortDiagnostics(diags []Diagnostic) []Diagnostic {
+	compare := func(a, b Diagnostic) int {
+		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Code, b.Code), slices.Compare(a.Args, b.Args))
+	}
+	slices.SortStableFunc(diags, compare)
+	return slices.CompactFunc(diags, func(a, b Diagnostic) bool { return compare(a, b) == 0 })
+}
+
+// messages maps a code, with an optional cause, to a message of the form "problem; remedy".
+// {0}, {1}, … stand for the fault's arguments.
+var messages = map[string]i18n.Text{
+	"C00":              i18n.T("invalid YAML: «{0}»; correct it"),
+	"C01":              i18n.T("unknown key «{0}»; correct or remove it"),
+	"C01 language":     i18n.T("this program reads language 1, not «{0}»; write language: 1"),
+	"C01 from_parent":  i18n.T("the key «{0}» was removed; write «by: parent» instead"),
+	"C02":              i18n.T("key «{0}» appears twice; keep one"),
+	"C03 state":        i18n.T("there is no state «{0}»; declare it or correct the name"),
+	"C03 timer":        i18n.T("there is no timer «{0}»; declare it or correct the name"),
+	"C03 class":        i18n.T("there is no class «{0}»; declare it or correct the name"),
+	"C03 field":        i18n.T("there is no field «{0}»; declare it or correct the name"),
+	"C03 role":         i18n.T("there is no role «{0}»; declare it or correct the name"),
+	"C03 owner":        i18n.T("«{0}» is not a role; let a role of the office own the state, and write waits_for: {0}"),
+	"C03 event":        i18n.T("there is no event «{0}»; declare it or correct the name"),
+	"C03 need":         i18n.T("there is no document or field «{0}»; declare it or correct the name"),
+	"C03":              i18n.T("there is no «{0}»; declare it or correct the name"),
+	"C04":              i18n.T("«{0}» is missing or not a valid value here; expected {1}"),
+	"C05":              i18n.T("this is not valid text; write «Vietnamese | English», or one text for both"),
+	"C05 untitled":     i18n.T("the title is missing; add one"),
+	"C05 titles":       i18n.T("this event already has a title; keep only one"),
+	"C06 final":        i18n.T("a state with an outcome is final and cannot have owner, duty, within or transitions; remove them, or remove the outcome"),
+	"C06":              i18n.T("an open state needs owner, duty, within and transitions; add the missing keys, or add an outcome if the case ends here"),
+	"C07 task":         i18n.T("a task needs a time limit; say how long the program may take"),
+	"C07 office":       i18n.T("another office works in this state, but it has no time limit; add a limit"),
+	"C07":              i18n.T("the owner works in this state, but it has no time limit; add a limit, or waits_for"),
+	"C08":              i18n.T("this state cannot be reached from open; connect or remove it"),
+	"C09":              i18n.T("a case can get stuck here; add a move that leads towards a final state and is always possible"),
+	"C10 reserved":     i18n.T("this name is reserved; choose another"),
+	"C10 key":          i18n.T("every command has an input of this name; rename the field or document"),
+	"C10 derived":      i18n.T("names with -- are reserved for requests; choose another"),
+	"C10":              i18n.T("this name is used twice; choose another"),
+	"C11":              i18n.T("this move leads to its own state; omit to if the case should stay"),
+	"C12":              i18n.T("this event is declared both here and in everywhere; add the state to except"),
+	"C13 refuse":       i18n.T("a branch that refuses cannot have a destination or other keys; keep only refuse and when"),
+	"C13 to":           i18n.T("a move cannot have both choose and to; remove one"),
+	"C13 few":          i18n.T("choose needs at least two branches; add another, or use to"),
+	"C13":              i18n.T("the last branch is the default and must have no when, and every other branch needs one; reorder"),
+	"C14 open":         i18n.T("the opening is the first move, so it cannot have after, not_by, at_most, sends_back, extends or suspends; remove the key"),
+	"C14":              i18n.T("nobody makes an automatic move (after), so it cannot have by, not_by, needs, at_most, refuse, sends_back or extends; remove the key"),
+	"C15":              i18n.T("the last item in a list of limits is the default and must have no guard, and every other item needs one; reorder"),
+	"C16 children":     i18n.T("this move waits for child cases, but none is opened before it; open one, or remove after"),
+	"C16 timer":        i18n.T("this move waits for a timer that never runs here; correct after or the timer"),
+	"C16":              i18n.T("this move waits for the limit to expire, but the state has no limit; add within"),
+	"C17":              i18n.T("automatic moves form the loop «{0}»; let a person make one of them"),
+	"C18":              i18n.T("invalid condition: «{0}»; correct it"),
+	"C19 nested":       i18n.T("all and exists cannot be nested; simplify the condition"),
+	"C19":              i18n.T("a condition may have at most 400 characters; simplify it"),
+	"C20":              i18n.T("«{0}» is personal data, so no condition or limit may depend on it; use another field"),
+	"C21 limit":        i18n.T("this limit is chosen when it starts, and «{0}» may be unknown then, on path «{1}»; add it to the needs of an earlier move or, if it is known only later, add the time with extends in the move that supplies it"),
+	"C21":              i18n.T("«{0}» may be unknown here on path «{1}»; add it to the needs of an earlier move, or test it with has()"),
+	"C22":              i18n.T("«{0}» is not a value of «{1}»; correct it"),
+	"C23":              i18n.T("not_by names «{0}», which cannot have happened before; correct or remove"),
+	"C24 never":        i18n.T("this timer never starts; correct starts"),
+	"C24 leaves":       i18n.T("the move «{0}» can leave its state, so it cannot start a timer; name the state that it leads to"),
+	"C24":              i18n.T("this timer starts in a state in which it stops or pauses; correct starts, stops or paused_in"),
+	"C25":              i18n.T("this timer pauses in «{0}», where an office works; pause only in waiting states"),
+	"C26 until":        i18n.T("an until limit follows its date field and cannot be extended; put that field in needs instead of using extends"),
+	"C26":              i18n.T("an extension must use the same kind of unit as its limit (working days, days, hours …); change the unit"),
+	"C27":              i18n.T("a move that suspends stays in its state, so it cannot have to or after; remove the key"),
+	"C28":              i18n.T("the loop «{0}» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"),
+	"C29 stays":        i18n.T("a move that stays in its state is not a return; remove sends_back, or add to"),
+	"C29":              i18n.T("the case cannot come back here from this move's target, so it is not a return; remove sends_back"),
+	"C30 unmarked":     i18n.T("loop_policy counts returns, but no move is a return; mark one with sends_back, or remove the policy"),
+	"C30":              i18n.T("loop_policy needs a maximum (at_most) and a refusal message (refuse); add both"),
+	"C31":              i18n.T("child cases are opened here, but no later move waits for them; add a move with after: all children"),
+	"C32":              i18n.T("a state has at most one move by parent, to a final state, without needs, when, at_most, not_by; correct it"),
+	"C33 lacks":        i18n.T("a supplement request must say which documents are missing; add lacks to needs"),
+	"C33 date":         i18n.T("an apology must promise exactly one new date; put one date field in needs"),
+	"C33":              i18n.T("a refusal, supplement request or apology must give grounds; add reason or a document to needs"),
+	"C34 missing":      i18n.T("there is no valid procedure «{0}»; correct the name, or put its file in the same folder"),
+	"C34 itself":       i18n.T("procedure «{0}» would open this one again, in an endless loop; correct opens"),
+	"C34 parent":       i18n.T("procedure «{0}» cannot be opened by another case; add parent to open.by in its file"),
+	"C34 confidential": i18n.T("only one of this procedure and «{0}» is confidential, so the other would reveal its cases; set confidential in both or in neither"),
+	"C34 returns":      i18n.T("a value returned by «{0}» is not one of its fields, or has a different type; correct returns"),
+	"C34 incomplete":   i18n.T("a child case needs a procedure, or at and within if it is an opinion; add the missing keys"),
+	"C34 written":      i18n.T("within and silence belong to an opinion, which has no procedure; remove them, or remove procedure"),
+	"C34 opinion":      i18n.T("an opinion returns no values; remove returns, or write a procedure for this child case"),
+	"C34 differs":      i18n.T("another state asks for the opinion «{0}» in a different way; give both the same at, within, silence and with, or rename one"),
+	"C34 no answer":    i18n.T("the office has no move to make; add a move of the holder that leaves this state"),
+	"C34 refusable":    i18n.T("another office makes this move, so it cannot have when, at_most or refuse; remove the key"),
+	"C34 asks":         i18n.T("another office cannot ask the applicant for documents or extend a limit; remove lacks or extends, and let it return the case"),
+	"C34":              i18n.T("a value that «{0}» needs for its opening is not passed, or has a different type; correct with"),
+	"C35":              i18n.T("the designed path «{0}» takes «{1}», but timer «{2}» allows only «{3}»; the timer applies, so shorten a step if you can"),
+	"C36":              i18n.T("this is never used; remove it"),
+	"C37":              i18n.T("timer «{0}» runs in «{1}», which has no limit; pause, stop or limit it"),
+	"C38":              i18n.T("YAML parsers disagree about this value; write it out"),
+	"C38 anchor":       i18n.T("YAML anchors, aliases and tags are not supported"),
+	"C38 key":          i18n.T("a key must be a single word"),
+	"C38 encoding":     i18n.T("the file is not in UTF-8"),
+	"C38 directive":    i18n.T("YAML directives are not supported"),
+	"C38 document":     i18n.T("a file may contain only one YAML document"),
+	"C40":              i18n.T("{0} version {1} is already published with different content; set version: {2}"),
+	"C41":              i18n.T("timer «{0}» ends in «{1}», where an office works and no other timer runs; end it later"),
+	"C42":              i18n.T("a defect of the catalogue, not of an office: each procedure requires the other's result first, «{0}», so an applicant with none of these documents can never get one; drop the document from one procedure, or name another procedure that issues it"),
+	"C43":              i18n.T("procedure «{0}» is not in this catalogue, so there is no way to check whether it requires this one's result first; correct the name, or put its file in the same folder"),
+	"C44":              i18n.T("«{0}» has no national status, but other states do; give one to every state or to none"),
+	"C45":              i18n.T("«{0}» waits for documents, so exactly one move must lead to an open state once they are supplied; add that move, or keep only one; after: supplied is allowed only in such a state"),
+	"C46":              i18n.T("this limit is chosen when it starts, so «{0}» changes nothing when «{1}» gives it later; add the time with extends in that move"),
+	"C47":              i18n.T("only an automatic move leaves «{0}», yet its owner is responsible for the time and may be overdue in every case; add waits_for"),
+	"C48":              i18n.T("the program of task «{0}» has no move to make; add by: program to a move of this state"),
+	"C48 state":        i18n.T("no program works in «{0}»; give that state a task, or let somebody else make the move"),
+	"C48 transition":   i18n.T("a program's move must leave the state and cannot be a return; give it a to, and remove sends_back"),
+	"C48 waits":        i18n.T("a state with a task waits for its program, or for the applicant to pay; remove opens, and any other waits_for"),
+	"C48 payment":      i18n.T("an applicant cannot confirm their own payment; remove applicant from by"),
+	"C49":              i18n.T("if the program never answers, a case stays in «{0}» forever; add a move with after: expiry, or one that an officer can make"),
+	"C61":              i18n.T("an opinion is required only while its condition is true, and a second round asks only those who must answer; remove visits from the condition"),
+	"C70":              i18n.T("a time limit reads «{0}», which an applicant can fill; add by: office to the field, or by: applicant if the choice is really theirs"),
+	"C70 office":       i18n.T("an applicant can make this move, but cannot give «{0}»; make it optional, or ask for it in a move of the office"),
+	"C70 returned":     i18n.T("a time limit reads «{0}», which gets a value that an applicant can give to a child; add by: office or by: applicant to the child's field"),
+	"C71":              i18n.T("this move brings «{0}» and then waits for the applicant, who cannot see it; add it to issues or, if it is internal, take it in an earlier move"),
+	"C72":              i18n.T("«as {0}» gives this step the timer's whole limit anew, so a late case may have no late step; write «rest of the total», or a limit of its own"),
+	"C73":              i18n.T("due_at and roll_forward do not apply to a limit that ends at an exact time; remove them, or count in days"),
+	"C74":              i18n.T("the receipt does not ask for the applicant's name, which only a file without fields gets by itself; add applicant_name with type: string and personal: true, and list it under needs if the file has that key"),
+	"C75":              i18n.T("one person with both roles can do the step «{0}» and then decide the case; add «not_by: {1}» to the deciding step"),
+	"L01":              i18n.T("documents can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); use one event with at_most: 1, or give the reason under legal.differs.one_supplement"),
+	"L02":              i18n.T("timer «{0}» gives no warning a day before it is due, which is the deadline for sending an apology (Decree 61/2018/NĐ-CP, art. 19(9)); set warn_at: 1 working day before or earlier, or give the reason under legal.differs.timely_apology"),
+	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),
+}
+
+// tooManyPaths is the message of C35 when the search gave up. Its only argument is the timer.
+var tooManyPaths = i18n.T("the designed paths under timer «{0}» have more than 100000 steps, so their length was not computed; simplify the loops")
+
+// bilingualArgs marks, by code and index, the arguments that may be "Vietnamese | English".
+// The others are quoted from the file and are shown as they are.
+var bilingualArgs = map[string]map[int]bool{
+	"C00": {0: true},
+	"C04": {1: true},
+	"C18": {0: true},
+	"C35": {0: true, 1: true, 3: true},
+}
+
+// Text returns the problem and its remedy, without the code or path. It is empty for an
+// unknown code.
+func (f Diagnostic) Text() i18n.Text {
+	message, ok := messages[f.Code+" "+f.Cause]
+	if !ok {
+		message = messages[f.Code]
+	}
+	if f.Code == "C35" && len(f.Args) == 1 {
+		message = tooManyPaths
+	}
+
+	text := f.fill(message)
+	if !f.Hint.IsZero() {
+		text = i18n.T("%s (%s)", text, f.Hint)
+	}
+	return text
+}
+
+// fill replaces {0}, {1}, … in a message with the fault's arguments.
+func (f Diagnostic) fill(message i18n.Text) i18n.Text {
+	return i18n.Compose(func(in func(i18n.Text) string) string {
+		var replacements []string
+		for i, arg := range f.Args {
+			if t, ok := i18n.Parse(arg); ok && bilingualArgs[f.Code][i] {
+				arg = in(t)
+			}
+			replacements = append(replacements, "{"+strconv.Itoa(i)+"}", arg)
+		}
+		return strings.NewReplacer(replacements...).Replace(in(message))
+	})
+}
