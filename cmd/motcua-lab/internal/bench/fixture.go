@@ -7,8 +7,9 @@ import (
 	"math/rand/v2"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/admin"
@@ -181,26 +182,23 @@ func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 	})
 }
 
-// inParallel calls do for 0 to n-1, up to 256 at a time. After a failure it hands out no more indexes, waits for the
+// inParallel calls do for 0 to n-1, up to 256 at a time. After a failure it starts no more calls, waits for the
 // calls that are under way, and returns the errors joined.
 func inParallel(n int, do func(i int) error) error {
-	var taken atomic.Int64
-	nextIndex := func() int { return int(taken.Add(1)) - 1 }
+	group, failed := errgroup.WithContext(context.Background())
+	group.SetLimit(256)
 
-	var workers sync.WaitGroup
-	errs := make([]error, 256)
-	for worker := range errs {
-		workers.Go(func() {
-			for i := nextIndex(); i < n; i = nextIndex() {
-				if err := do(i); err != nil {
-					errs[worker] = err
-					taken.Add(int64(n)) // leaves no index for any worker
-				}
+	errs := make([]error, n)
+	for i := range n {
+		group.Go(func() error {
+			if failed.Err() == nil {
+				errs[i] = do(i)
 			}
+			return errs[i]
 		})
 	}
 
-	workers.Wait()
+	_ = group.Wait() // returns only the first of errs
 	return errors.Join(errs...)
 }
 
