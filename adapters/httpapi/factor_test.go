@@ -1,16 +1,13 @@
 package httpapi_test
 
 import (
-	"crypto/hmac"
-	"crypto/sha1"
-	"encoding/base32"
-	"encoding/binary"
-	"fmt"
 	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"testing"
 	"time"
+
+	"github.com/pquerna/otp/totp"
 
 	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/auth/signin"
@@ -32,12 +29,9 @@ func (w *fixture) appCode(t *testing.T, key string) string {
 	t.Helper()
 	now, err := w.Now(t.Context())
 	check(t, err)
-	secret, err := base32.StdEncoding.DecodeString(key)
+	code, err := totp.GenerateCode(key, now)
 	check(t, err)
-	mac := hmac.New(sha1.New, secret)
-	mac.Write(binary.BigEndian.AppendUint64(nil, uint64(now.Unix()/30)))
-	sum := mac.Sum(nil)
-	return fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[sum[19]&0xf:])&0x7fffffff%1_000_000)
+	return code
 }
 
 // Others open the officer's link before and after the officer does. The officer reloads the

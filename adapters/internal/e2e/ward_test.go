@@ -1,11 +1,6 @@
 package e2e
 
 import (
-	"crypto/hmac"
-	"crypto/sha1"
-	"encoding/base32"
-	"encoding/binary"
-	"fmt"
 	"io"
 	"net/http"
 	"path"
@@ -13,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pquerna/otp/totp"
 
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
@@ -272,12 +269,10 @@ func (w *wardStory) headline() string {
 func choosePassword(t *testing.T, b *browsertest.Browser) {
 	b.Type("Mật khẩu mới", wardPassword)
 	if b.Eval(`document.querySelector("[name=code]").required`) == "true" {
-		key, err := base32.StdEncoding.DecodeString(b.Eval(`document.querySelector("code").innerText`))
+		key := b.Eval(`document.querySelector("code").innerText`)
+		code, err := totp.GenerateCode(key, time.Now().Add(clockShift))
 		must(t, err)
-		mac := hmac.New(sha1.New, key)
-		mac.Write(binary.BigEndian.AppendUint64(nil, uint64(time.Now().Add(clockShift).Unix()/30)))
-		sum := mac.Sum(nil)
-		b.Type("Mã", fmt.Sprintf("%06d", binary.BigEndian.Uint32(sum[sum[19]&0xf:])&0x7fffffff%1_000_000))
+		b.Type("Mã", code)
 	}
 	b.Submit("Lưu và đăng nhập")
 }

@@ -4,15 +4,14 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha1"
 	"crypto/sha256"
 	"encoding/base32"
-	"encoding/binary"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"net/url"
 	"time"
+
+	"github.com/pquerna/otp/hotp"
 
 	"github.com/motcua/motcua/engine/auth"
 	"github.com/motcua/motcua/engine/errs"
@@ -24,19 +23,12 @@ import (
 // six digits, 30 seconds.
 const (
 	factorStep   = 30 * time.Second
-	factorDigits = 6
 	factorLength = 20 // bytes of the shared secret, as RFC 4226 section 4 recommends
 )
 
-// codeAt returns the code of a time step (RFC 4226 section 5.3).
-func codeAt(secret []byte, step int64) string {
-	mac := hmac.New(sha1.New, secret)
-	_ = binary.Write(mac, binary.BigEndian, step) // a hash never fails
-	sum := mac.Sum(nil)
-
-	offset := sum[len(sum)-1] & 0xf
-	truncated := binary.BigEndian.Uint32(sum[offset:]) & 0x7fffffff
-	return fmt.Sprintf("%0*d", factorDigits, truncated%1_000_000)
+// encodeSecret returns secret in unpadded base32, the form that authenticator apps and package hotp take.
+func encodeSecret(secret []byte) string {
+	return base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)
 }
 
 // matchCode is matchStep for the engine's time. A phone does not follow a virtual clock, so on one the real time
@@ -51,11 +43,14 @@ func (a *Access) matchCode(secret []byte, code string, now time.Time) int64 {
 
 // matchStep returns the time step whose code is code, or 0 if there is none. It accepts one
 // step before and after now, to allow for clock drift and typing.
+//
+// A TOTP code is the HOTP code (RFC 4226) of its time step. matchStep does not use totp.Validate, which does not say
+// which step matched, because the caller needs the step to refuse a code that was already used.
 func matchStep(secret []byte, code string, now time.Time) int64 {
 	var found int64
 	present := now.Unix() / int64(factorStep/time.Second)
 	for step := present - 1; step <= present+1; step++ {
-		if hmac.Equal([]byte(codeAt(secret, step)), []byte(code)) {
+		if hotp.Validate(code, uint64(step), encodeSecret(secret)) {
 			found = step
 		}
 	}
@@ -65,7 +60,7 @@ func matchStep(secret []byte, code string, now time.Time) int64 {
 // factorURL returns the otpauth URL that passes the secret to an app, usually as a QR code.
 func factorURL(secret []byte, who view.Identity) string {
 	query := url.Values{
-		"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)},
+		"secret": {encodeSecret(secret)},
 		"issuer": {"motcua"},
 	}
 	link := url.URL{
