@@ -5,6 +5,7 @@
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh sim      an hour of the simulation of all features together, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
 #   ./test.sh cities   ten simulated cities of each kind instead of one, and the audit of ten honest ones (MOTCUA_SIMULATE_SEEDS)
+#   ./test.sh stories  the score of the detection of buck-passing on invented stories, which the README quotes
 #   ./test.sh province from an empty folder to a rollout in 130 wards, in a browser, instead of in 5
 #   ./test.sh nodes    an hour of many nodes on one database while everything fails, instead of one round of faults (MOTCUA_NODES_TIME), and planted bugs
 #   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of eight
@@ -64,6 +65,11 @@ cities() {
   export MOTCUA_SIMULATE_SEEDS=${MOTCUA_SIMULATE_SEEDS:-10}
   say "$MOTCUA_SIMULATE_SEEDS simulated cities of each kind"
   run_tests -timeout 60m -run Simulated ./cmd/motcua-lab
+}
+
+stories() {
+  say "invented stories of buck-passing"
+  run_tests ./engine/internal/stories
 }
 
 province() {
