@@ -44,7 +44,7 @@ var national = []struct {
 	{2030, "01-01 01-31 02-01 02-04 02-05 02-06 04-12 04-30 05-01 09-02 09-03", "", 250},
 }
 
-func TestNationalCalendar(t *testing.T) {
+func TestNationalCalendarHasExpectedHolidaysAndWorkingDays(t *testing.T) {
 	c := load(t, "vietnam")
 	for _, n := range national {
 		var off, worked []string
@@ -82,7 +82,7 @@ func TestNationalCalendar(t *testing.T) {
 
 // The lunar rules reproduce the undecided years exactly, including titles, and the decided
 // years except for swapped days.
-func TestLunarRulesGiveTheData(t *testing.T) {
+func TestLunarRulesReproduceCalendarData(t *testing.T) {
 	d := load(t, "vietnam").Data()
 	swapped := map[calendar.Date]bool{}
 	for _, w := range d.Worked {
@@ -129,7 +129,7 @@ func TestDecidedDatesHaveABasis(t *testing.T) {
 }
 
 // The two versions differ by the swap of 23 and 28 November 2026 alone.
-func TestSwapVersion(t *testing.T) {
+func TestSwapCalendarDiffersOnlyBySwappedDays(t *testing.T) {
 	without, with := load(t, "vietnam"), load(t, "vietnam-2026-swap")
 	var differ []string
 	for d := calendar.DateOf(2020, 1, 1); d.Year() <= 2030; d++ {
@@ -145,7 +145,7 @@ func TestSwapVersion(t *testing.T) {
 	}
 }
 
-func TestWeekdays(t *testing.T) {
+func TestWeekdaysCalendarIsOpenMondayToFriday(t *testing.T) {
 	c := load(t, "weekdays")
 	for d := calendar.DateOf(1970, 1, 1); d.Year() <= 2100; d++ {
 		weekend := d.Weekday() == time.Saturday || d.Weekday() == time.Sunday
@@ -158,7 +158,7 @@ func TestWeekdays(t *testing.T) {
 	}
 }
 
-func TestNames(t *testing.T) {
+func TestCalendarsListsShippedNamesAndUnknownNameFails(t *testing.T) {
 	if got := strings.Join(procedures.Calendars(), " "); got != "england vietnam vietnam-2026-swap weekdays" {
 		t.Errorf("names: %s", got)
 	}

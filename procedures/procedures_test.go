@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestWhatShipsIsFoundByName(t *testing.T) {
+func TestShippedFilesAreFoundByName(t *testing.T) {
 	names := procedures.Names()
 	if len(names) < 9 || !slices.IsSorted(names) || slices.ContainsFunc(names, func(s string) bool { return strings.Contains(s, ".") }) {
 		t.Errorf("procedures %v", names)
@@ -31,7 +31,7 @@ func TestWhatShipsIsFoundByName(t *testing.T) {
 	}
 }
 
-func TestWhatDoesNotShipIsAnErrorThatSaysWhatDoes(t *testing.T) {
+func TestUnknownNameErrorListsShippedNames(t *testing.T) {
 	for _, load := range []func(string) ([]byte, error){procedures.Load, procedures.District} {
 		for _, name := range []string{"", "nothing", "../procedures", "archive-search.yaml", "catalogue/certified-copy"} {
 			_, err := load(name)

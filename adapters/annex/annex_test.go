@@ -140,7 +140,7 @@ func wordRows(text string) string {
 	return markUp(text, "<w:tr>%s</w:tr>", "<w:tc><w:p><w:r><w:t>%s</w:t></w:r></w:p></w:tc>")
 }
 
-func TestTheReportOfProseSaysThatOnlyTablesAreRead(t *testing.T) {
+func TestReportOnProseDocumentExplainsThatOnlyTablesAreRead(t *testing.T) {
 	const prose = `1. Cấp lại giấy phép (Mã TTHC: 1.000001)
 Bước 1: Bộ phận Một cửa tiếp nhận hồ sơ trong 0,5 ngày.
 Bước 2: Chủ tịch UBND xã ký duyệt, thời gian 2,5 ngày.
@@ -165,7 +165,7 @@ Tổng thời gian: 3 ngày làm việc`
 	}
 }
 
-func TestFormats(t *testing.T) {
+func TestImportReadsSameProcedureFromEveryFileFormat(t *testing.T) {
 	tabs := strings.ReplaceAll(plain, ";", "\t")
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(tabs)
 	wordTitle := "<w:p><w:t>" + title + "</w:t></w:p>"
@@ -190,7 +190,7 @@ func TestFormats(t *testing.T) {
 
 // LibreOffice wrote annex.docx. Its first table has merged cells and a row that runs over a page.
 // The second is cut into three tables on three pages, the last without headings.
-func TestWordFile(t *testing.T) {
+func TestImportReadsWordTablesWithMergedCellsAndPageBreaks(t *testing.T) {
 	content, err := os.ReadFile("testdata/annex.docx")
 	must(t, err)
 	report := imported(t, string(content))
@@ -228,7 +228,7 @@ func TestSaveNeverOverwrites(t *testing.T) {
 	}
 }
 
-func TestAWorksheetCanBeImportedWhereItLies(t *testing.T) {
+func TestAnsweredWorksheetCanBeReimportedAndSavedInPlace(t *testing.T) {
 	folder := t.TempDir()
 	worksheet := filepath.Join(folder, "w.csv")
 	report := imported(t, title+head+one+two)
@@ -249,7 +249,7 @@ func TestAWorksheetCanBeImportedWhereItLies(t *testing.T) {
 	}
 }
 
-func TestTheAnnexIsNotTakenForItsWorksheet(t *testing.T) {
+func TestSaveRefusesAnnexFileAsWorksheetPath(t *testing.T) {
 	folder := t.TempDir()
 	annex := filepath.Join(folder, "annex.csv")
 	must(t, os.WriteFile(annex, []byte(plain), 0o644))
@@ -260,7 +260,7 @@ func TestTheAnnexIsNotTakenForItsWorksheet(t *testing.T) {
 	}
 }
 
-func TestHostileFiles(t *testing.T) {
+func TestImportRejectsHostileFilesWithReadableError(t *testing.T) {
 	testenv.NeedFull(t)
 	word := wordFile(t, "<w:tbl>"+wordRows(plain)+"</w:tbl>")
 	for name, c := range map[string]struct{ content, want string }{
@@ -309,7 +309,7 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-func TestAnImportStopsWithItsContext(t *testing.T) {
+func TestImportStopsWhenContextIsCancelled(t *testing.T) {
 	ctx, hangUp := context.WithCancel(t.Context())
 	defer hangUp()
 	opts := Options{Lang: i18n.EN}

@@ -141,7 +141,7 @@ func seeds(all uint64) uint64 {
 	return all
 }
 
-func TestKnownProceduresComeBackFromAnyLayout(t *testing.T) {
+func TestImportRecoversKnownProceduresFromAnyTableLayout(t *testing.T) {
 	for seed := range seeds(120) {
 		known := []knownAnnex{communeAnnex, provinceAnnex}[seed%2]
 		layout := randomLayout(seed)
@@ -232,7 +232,7 @@ func cutRow(row *printed, columns ...int) printed {
 
 // The import need not repair a damaged annex. But whatever it writes must be right, and it must not keep quiet if it
 // writes less than the annex has.
-func TestNoDamageIsSilent(t *testing.T) {
+func TestDamagedAnnexIsImportedCorrectlyOrReported(t *testing.T) {
 	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {
 			for seed := range seeds(30) {

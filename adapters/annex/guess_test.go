@@ -2,7 +2,7 @@ package annex
 
 import "testing"
 
-func TestAColumnMeansWhatMostOfItsCellsAre(t *testing.T) {
+func TestColumnKindIsInferredFromMajorityOfCells(t *testing.T) {
 	const twoTimes = title + "TT;Việc;Ai;Thời gian;Thời gian khác\n"
 	checkAnnexes(t, map[string][]string{
 		"plain": {plain, plainly},
@@ -39,7 +39,7 @@ func TestAColumnMeansWhatMostOfItsCellsAre(t *testing.T) {
 	})
 }
 
-func TestStepsAndAlternatives(t *testing.T) {
+func TestRowsAreClassifiedAsStepsOrAlternatives(t *testing.T) {
 	const (
 		ifNew = "B2;Trường hợp mới: xét;Chuyên viên;2 ngày\n"
 		signs = "B3;Ký;Chủ tịch;0,5 ngày\n" + total
@@ -69,7 +69,7 @@ func TestStepsAndAlternatives(t *testing.T) {
 	})
 }
 
-func TestTitlesStandBeforeAFirstStep(t *testing.T) {
+func TestTitlesAreDetectedInRowsBeforeFirstStep(t *testing.T) {
 	const steps = ": one_stop(0,5 ngày) *signer(2,5 ngày)"
 	checkAnnexes(t, map[string][]string{
 		"cases above their tables": {
@@ -94,7 +94,7 @@ func TestTitlesStandBeforeAFirstStep(t *testing.T) {
 	})
 }
 
-func TestSumsSettleTheRest(t *testing.T) {
+func TestAmbiguousRowsAreClassifiedSoThatTimesAddUp(t *testing.T) {
 	checkAnnexes(t, map[string][]string{
 		"a phase is the sum of its steps": {title + head + one + "Tại xã;;;2,5 ngày\n" + two + total, plainly},
 		"subtotals":                       {title + head + one + "Cộng;;;0,5 ngày\n" + two + "Cộng;;;2,5 ngày\n" + total, plainly},
@@ -121,7 +121,7 @@ func TestSumsSettleTheRest(t *testing.T) {
 	})
 }
 
-func TestAWaitStandsBetweenSteps(t *testing.T) {
+func TestWaitsAreDetectedBetweenSteps(t *testing.T) {
 	const (
 		before  = title + head + "B1;Ký thông báo;Chủ tịch;1 ngày\n"
 		atDesk  = "Giai đoạn 2;;;2 ngày\nB1;Nhận;Một cửa;1 ngày\nB2;Ký;Chủ tịch;1 ngày\n" + total
@@ -145,7 +145,7 @@ func TestAWaitStandsBetweenSteps(t *testing.T) {
 	})
 }
 
-func TestReadLimit(t *testing.T) {
+func TestReadLimitParsesDurationsAndFlagsUnclearOnes(t *testing.T) {
 	const workingDays = days + working
 	for _, c := range []struct {
 		cell, unit string

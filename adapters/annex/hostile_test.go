@@ -167,7 +167,7 @@ const (
 func marked(kind Kind, cells string) string { return ",," + string(kind) + ",,,,,,," + cells + "\n" }
 
 // Work that grows with the square of the rows would allocate 16 times as much for 4 times as many.
-func TestWorkGrowsInProportionToTheFile(t *testing.T) {
+func TestImportAllocationsGrowLinearlyWithFileSize(t *testing.T) {
 	testenv.NeedFull(t)
 	const step = "1,Ký,Chủ tịch,1 ngày\n"
 
@@ -241,7 +241,7 @@ func TestQuestionsOfARowAreBounded(t *testing.T) {
 	}
 }
 
-func TestStepsWithoutAnyHeadingAreNotBuilt(t *testing.T) {
+func TestTableWithoutHeadingYieldsNoProcedure(t *testing.T) {
 	text := sheetHeading + marked(KindTitle, "1. Cấp phép (3 ngày)") + marked(KindStep, "Ký")
 	report, err := Read(t.Context(), []byte(text), Options{Lang: i18n.EN})
 	must(t, err)
@@ -250,7 +250,7 @@ func TestStepsWithoutAnyHeadingAreNotBuilt(t *testing.T) {
 	}
 }
 
-func TestAReportListsAtMost100Faults(t *testing.T) {
+func TestReportListsAtMost100Diagnostics(t *testing.T) {
 	report := &Report{
 		LeftOut:   slices.Repeat([]LeftOut{{Why: "no code"}}, 130),
 		Questions: slices.Repeat([]Question{{Text: "Which?"}}, 101),

@@ -73,7 +73,7 @@ Cộng;;;4 ngày làm việc
 	}
 }
 
-func TestWaitsBetweenPhasesPauseTheTotal(t *testing.T) {
+func TestWaitsBetweenPhasesPauseOverallTimeLimit(t *testing.T) {
 	report := read(t, `1. Đặt tên ngõ - Thời hạn giải quyết: 9 ngày làm việc
 Bước;Công việc;Người làm;Thời gian (ngày làm việc)
 Đợt đầu;;;3
@@ -98,7 +98,7 @@ Bước 2;Ký quyết định đặt tên;Chủ tịch UBND xã;1
 	}
 }
 
-func TestAnUncountedStepOfAnotherOfficePausesTheTotal(t *testing.T) {
+func TestUncountedStepOfAnotherOfficePausesOverallTimeLimit(t *testing.T) {
 	p := only(t, read(t, `1. Cho thuê ki-ốt (cấp xã)
 Bước;Công việc;Người làm;Thời gian
 B1;Nhận đơn thuê;Bộ phận Một cửa;1 ngày
@@ -112,7 +112,7 @@ Tổng;;;3 ngày làm việc
 	}
 }
 
-func TestASecondColumnOfTimesBecomesAClass(t *testing.T) {
+func TestSecondTimeColumnIsImportedAsTimeLimitClass(t *testing.T) {
 	report := read(t, `STT;Bước;Công việc;Người làm;Thời hạn (ngày làm việc);Thời hạn ở xã biên giới (ngày làm việc)
 1;Đăng ký bãi chăn thả;;;5;9
 ;Bước 1;Nhận sơ đồ bãi;Bộ phận Một cửa;1;1
@@ -136,7 +136,7 @@ func TestASecondColumnOfTimesBecomesAClass(t *testing.T) {
 	equal(t, "longer limits under a total of 0", strings.Count(string(second.Text), "within_in:"), 0)
 }
 
-func TestACommunesStepInAProvincialProcedureGoesToThePlace(t *testing.T) {
+func TestCommuneStepOfProvincialProcedureIsRoutedToCommuneOfCase(t *testing.T) {
 	report := read(t, `THỦ TỤC CẤP TỈNH
 1. Công nhận trại giống
 Bước;Công việc;Người làm;Thời gian
@@ -159,7 +159,7 @@ Tổng;;;7 ngày làm việc
 	compile(t, p)
 }
 
-func TestAWrongCorrectionRaisesADoubt(t *testing.T) {
+func TestWrongWorksheetCorrectionRaisesQuestion(t *testing.T) {
 	const table = `1. Xác nhận lò gạch đã dỡ
 Bước;Công việc;Người làm;Thời gian
 B1;Nhận tờ khai;Bộ phận Một cửa;1 ngày
@@ -177,7 +177,7 @@ Tổng;;;5 ngày làm việc
 	equal(t, "a decision before the signature", questions(readAgain(t, report)), "decides [4]")
 }
 
-func TestAnAmendmentReusesTheAnswers(t *testing.T) {
+func TestAmendedAnnexReusesEarlierAnswers(t *testing.T) {
 	const table = `THỦ TỤC CẤP XÃ
 1. Đăng ký thuyền chở khách (Mã TTHC: 1.900072)
 Bước;Công việc;Người làm;Thời gian
@@ -232,7 +232,7 @@ func catalogueOf(t *testing.T, p annex.Procedure) annex.Catalogue {
 	return catalogue
 }
 
-func TestATotalOfPlainDaysUnderWorkingDaysIsAskedAbout(t *testing.T) {
+func TestTotalInPlainDaysWithStepsInWorkingDaysRaisesQuestion(t *testing.T) {
 	const table = `1. Đặt tên ngõ
 Bước;Công việc;Người làm;Thời gian (ngày làm việc);Thời gian ở xã đảo
 B1;Nhận đề nghị;Bộ phận Một cửa;1 ngày;1 ngày
@@ -253,7 +253,7 @@ Tổng;;;`
 	equal(t, "the wait", p.Steps[1].Within, "10 ngày làm việc")
 }
 
-func TestAHeadingThatSpansTwoColumnsOfTimes(t *testing.T) {
+func TestHeadingOverTwoTimeColumnsRaisesQuestionWhichApplies(t *testing.T) {
 	const steps = "B1;Nhận đơn;Bộ phận Một cửa;8;4\nB2;Ký giấy;Chủ tịch UBND xã;16;8\nTổng;;;24;12\n"
 	for name, c := range map[string]struct{ heading, question string }{
 		"the unit above": {
@@ -279,7 +279,7 @@ func TestAHeadingThatSpansTwoColumnsOfTimes(t *testing.T) {
 	}
 }
 
-func TestIntermediateResultsThatBeginAlikeStayApart(t *testing.T) {
+func TestIntermediateResultsWithSamePrefixStayDistinct(t *testing.T) {
 	report := read(t, `1. Cho thuê ki-ốt
 Bước;Công việc;Người làm;Thời gian
 B1;Báo tiền thuê;Chuyên viên;1 ngày

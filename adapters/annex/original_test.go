@@ -104,7 +104,7 @@ func TestSampleAnnexAsksFiveQuestions(t *testing.T) {
 	equal(t, "the decision", report.Decision, "295/QĐ-VP.UBND.KSTT ngày 10/07/2026")
 }
 
-func TestSampleAnnexIsReadRight(t *testing.T) {
+func TestSampleAnnexImportsAsExpectedProcedures(t *testing.T) {
 	guessed, cases := readOriginal(t)
 	answerOriginal(guessed)
 	answered := readAgain(t, guessed)

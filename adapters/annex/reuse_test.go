@@ -162,7 +162,7 @@ const (
 		goatsSign + goatsTotal
 )
 
-func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
+func TestAmendedAnnexReusesAnswersAboutActorAndWait(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Lãnh đạo Phòng Kinh tế", "Đầu mối chăn nuôi")
 	annex = r.changed(annex, goatsSign, "Hộ nuôi lùa dê về chuồng;;;\n"+goatsSign)
@@ -186,7 +186,7 @@ func TestAnAmendmentReusesAnActorAndAWait(t *testing.T) {
 	}
 }
 
-func TestSampleAnnexIsAnsweredOnce(t *testing.T) {
+func TestSampleAnnexQuestionsNeedAnsweringOnlyOnce(t *testing.T) {
 	annex, err := os.ReadFile(testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"))
 	if err != nil {
 		t.Fatal(err)
@@ -215,7 +215,7 @@ func TestSampleAnnexIsAnsweredOnce(t *testing.T) {
 	}
 }
 
-func TestACheckLapses(t *testing.T) {
+func TestAnsweredQuestionIsAskedAgainOnlyIfItsSubjectChanges(t *testing.T) {
 	const (
 		remark  = "Hộ nuôi lùa dê về chuồng;;;\n"
 		consult = "B5;Lấy xác nhận của thú y;Công chức Phòng Văn hóa - Xã hội;2 ngày\n"
@@ -282,7 +282,7 @@ func TestACheckLapses(t *testing.T) {
 	}
 }
 
-func TestCorrectedAndAddedRowsAreTakenOver(t *testing.T) {
+func TestReimportReusesCorrectedAndAddedRows(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "3 ngày", "3 ngỳa")
 	first := r.read(annex)
@@ -310,7 +310,7 @@ func TestCorrectedAndAddedRowsAreTakenOver(t *testing.T) {
 	}
 }
 
-func TestCorrectedAccentsAreTakenOver(t *testing.T) {
+func TestReimportReusesCorrectedAccents(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Kiểm đếm", "Kiểm đém", "thả núi", "thả nui")
 	annex = r.changed(annex, goatsHeading, "1.1. Cap lần đầu\n"+goatsHeading)
@@ -322,7 +322,7 @@ func TestCorrectedAccentsAreTakenOver(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestAnImpliedWaitGoesWithItsPhase(t *testing.T) {
+func TestImpliedWaitIsRemovedWithItsPhase(t *testing.T) {
 	const (
 		firstPhase  = "I;Cấp thẻ tạm;;6 ngày\n"
 		secondPhase = "II;Đổi thẻ chính thức;;2 ngày\n" +
@@ -344,7 +344,7 @@ func TestAnImpliedWaitGoesWithItsPhase(t *testing.T) {
 	}
 }
 
-func TestALastStepThatWasMadeANoteStaysOne(t *testing.T) {
+func TestLastStepMarkedAsNoteStaysNoteOnReimport(t *testing.T) {
 	r := newRegistry(t)
 	annex := goats + "B5;Lưu trữ theo quy định;Văn thư;\n"
 	first := r.read(annex)
@@ -353,7 +353,7 @@ func TestALastStepThatWasMadeANoteStaysOne(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestCorrectedHeadingsAndColumnsAreReusedElsewhere(t *testing.T) {
+func TestCorrectedHeadingsAndColumnsAreReusedForOtherTables(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Trách nhiệm;Thời gian", "Trách nhiệm;Định mức")
 	unread, err := Read(t.Context(), []byte(annex), Options{Lang: i18n.EN})
@@ -374,7 +374,7 @@ func TestCorrectedHeadingsAndColumnsAreReusedElsewhere(t *testing.T) {
 	}
 }
 
-func TestAnAddedTitleIsTakenOver(t *testing.T) {
+func TestReimportReusesAddedTitle(t *testing.T) {
 	r := newRegistry(t)
 	annex := goats[strings.Index(goats, goatsHeading):]
 	first := r.read(annex)
@@ -384,7 +384,7 @@ func TestAnAddedTitleIsTakenOver(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestOnlyAnActorThatNamesABodyIsReusedElsewhere(t *testing.T) {
+func TestActorAnswerIsReusedForOtherTablesOnlyIfItNamesBody(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Lãnh đạo Phòng Kinh tế", "Đầu mối")
 	first := r.read(annex)
@@ -415,7 +415,7 @@ func TestAnswersThatDisagreeAreNotReused(t *testing.T) {
 	}
 }
 
-func TestEditsByHandStayUnlessTheAnnexChangesTheSameKey(t *testing.T) {
+func TestManualEditsSurviveReimportUnlessAnnexChangesSameKey(t *testing.T) {
 	r := newRegistry(t)
 	before := r.publish(r.read(goats)).Procedures[0]
 	r.editByHand("steps:", "fee: 5000\nsteps:", "head@kinh_te", "head@thu_y", "3 ngày", "2,5 ngày", "Cấp thẻ cho", "Gắn biển")
@@ -446,7 +446,7 @@ func TestEditsByHandStayUnlessTheAnnexChangesTheSameKey(t *testing.T) {
 	}
 }
 
-func TestATableIsMatchedByItsCodeAndTitle(t *testing.T) {
+func TestTableIsMatchedToPublishedProcedureByCodeAndTitle(t *testing.T) {
 	const code = " (Mã TTHC: 1.900077)"
 	for name, c := range map[string]struct {
 		edits     []string
@@ -478,7 +478,7 @@ func TestATableIsMatchedByItsCodeAndTitle(t *testing.T) {
 	}
 }
 
-func TestATableThatReplacesTheLongFormNamesThePaymentAsLost(t *testing.T) {
+func TestTableReplacingLongFormProcedureReportsPaymentAsLost(t *testing.T) {
 	r := newRegistry(t)
 	r.put("goats", []byte(`language: 1
 procedure: goats
@@ -499,7 +499,7 @@ states:
 	}
 }
 
-func TestAProcedureWrittenByHandIsAmended(t *testing.T) {
+func TestImportAmendsHandWrittenProcedure(t *testing.T) {
 	const byHand = `language: 1
 procedure: goats
 version: 3

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAnActorIsReadAlone(t *testing.T) {
+func TestActorTextIsParsedIntoOfficeAndRole(t *testing.T) {
 	// The office, the role, and "?" if the import has to ask.
 	for written, want := range map[string]string{
 		"Bộ phận TN&TKQ của Sở tại Trung tâm PVHCC tỉnh": "/one_stop",
@@ -54,7 +54,7 @@ func annexOf(rows ...string) string {
 	return annex
 }
 
-func TestRolesOfAProcedure(t *testing.T) {
+func TestRolesAreInferredFromSequenceOfActors(t *testing.T) {
 	for _, c := range []struct{ actors, want string }{
 		{
 			"Trưởng phòng > Chuyên viên Phòng Kinh tế > Cơ quan thuế > Chuyên viên > Chủ tịch UBND xã",
@@ -91,12 +91,12 @@ func TestRolesOfAProcedure(t *testing.T) {
 	}
 }
 
-func TestADepartmentWithoutANameIsNotTheCommune(t *testing.T) {
+func TestUnnamedDepartmentIsNotMistakenForCommune(t *testing.T) {
 	annex := annexOf("Xét;Công chức xã;1 ngày", "Ký;Lãnh đạo Sở;2 ngày") + total
 	check(t, imported(t, annex), begin+"officer(1 ngày) *signer(2 ngày)", "actor[4]")
 }
 
-func TestAPhaseGivesNoLevel(t *testing.T) {
+func TestPhaseHeadingDoesNotChangeAdministrativeLevel(t *testing.T) {
 	annex := "THỦ TỤC CẤP TỈNH\n" + title + head + one + "TẠI CẤP XÃ;;;2,5 ngày\n" + two + total + plain
 	if level := imported(t, annex).Procedures[1].Level; level != province {
 		t.Errorf("the procedure after the phase has the level %s", level)

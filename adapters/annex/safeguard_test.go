@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestAHandOverBeforeTheDecisionIsAskedAbout(t *testing.T) {
+func TestHandOverBeforeDecidingStepRaisesQuestion(t *testing.T) {
 	const handOver = "B5;Trả kết quả;Bộ phận Một cửa;0 ngày\n"
 	const posting = ";Niêm yết công khai 15 ngày;;\n"
 	for name, c := range map[string]struct{ ending, questions string }{
@@ -31,7 +31,7 @@ func TestAHandOverBeforeTheDecisionIsAskedAbout(t *testing.T) {
 	}
 }
 
-func TestAnEarlierCheckDoesNotAcceptAHandOverBeforeTheDecision(t *testing.T) {
+func TestEarlierAnswerDoesNotApproveHandOverBeforeDecidingStep(t *testing.T) {
 	r := newRegistry(t)
 	report := r.read(r.changed(goats, goatsSign, "B5;Trả kết quả;Bộ phận Một cửa;0 ngày\n"+goatsSign))
 	r.row(report, "Ký thẻ").Decides = false
@@ -39,7 +39,7 @@ func TestAnEarlierCheckDoesNotAcceptAHandOverBeforeTheDecision(t *testing.T) {
 	r.wantQuestions(reimported(t, report), "decides")
 }
 
-func TestAMarkedTitleKeepsItsNewTotal(t *testing.T) {
+func TestRowMarkedAsTitleTakesNewTotalOnReimport(t *testing.T) {
 	r := newRegistry(t)
 	annex := goatsHeading + ";Cấp thẻ cho đàn dê;;4 ngày làm việc\n" + goatsCount + goatsSign
 	first := r.read(annex)
@@ -65,7 +65,7 @@ func TestTheActorOfAnAddedStepKeepsItsRole(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestASerialNumberGivesWayToTheName(t *testing.T) {
+func TestProcedureIsNamedAfterItsTitleNotItsSerialNumber(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, goatsTitle, "Quy trình số 11\nTên thủ tục: Cấp phép vỉa hè (2.000011.H47)\n")
 	if got := r.publish(r.read(annex)).Procedures[0].Name; got != "cap-phep-via-he-2-000011" {
@@ -93,7 +93,7 @@ func TestALineWithAColonMayBeTheTitle(t *testing.T) {
 	}
 }
 
-func TestAnEqualTitleOverOtherLinesIsAskedAbout(t *testing.T) {
+func TestSameTitleWithDifferentHeaderLinesRaisesQuestion(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, goatsTitle, "Quy trình nội bộ\nVề việc: Cấp thẻ\n")
 	r.publish(r.read(annex))
@@ -105,7 +105,7 @@ func TestAnEqualTitleOverOtherLinesIsAskedAbout(t *testing.T) {
 	r.wantNoChange(other)
 }
 
-func TestADocumentThatTheDeskIssuesUnsignedIsAskedAbout(t *testing.T) {
+func TestUnsignedDocumentIssuedByDeskRaisesQuestion(t *testing.T) {
 	r := newRegistry(t)
 	report := r.read(goats)
 	r.row(report, "Nhận hồ sơ").Issues = "Giấy chứng nhận"
@@ -116,7 +116,7 @@ func TestADocumentThatTheDeskIssuesUnsignedIsAskedAbout(t *testing.T) {
 	r.wantNoChange(goats)
 }
 
-func TestARemovedWaitIsLost(t *testing.T) {
+func TestRemovedWaitIsReportedAsLost(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(r.changed(goats, goatsSign, ";Niêm yết công khai 15 ngày;;\n"+goatsSign)))
 
@@ -150,7 +150,7 @@ func TestAnOfficeTakesItsTitleFromAnotherTable(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestASecondDecisionHintsAtItsCauses(t *testing.T) {
+func TestErrorForSecondDecidingStepSuggestsLikelyCauses(t *testing.T) {
 	deciding := []string{"", "", "step", "", "", "x"}
 	_, err := ParseWorksheet([][]string{markColumns, deciding, deciding})
 	for _, want := range []string{"a title is missing", "sorted by the column «line»"} {

@@ -48,7 +48,7 @@ func wantRows(t *testing.T, report *Report, titles string, leftOut ...string) {
 	}
 }
 
-func TestPublishedListIsNotReadAsSteps(t *testing.T) {
+func TestPublishedProcedureListIsNotParsedAsSteps(t *testing.T) {
 	const list = `Stt;Mã TTHC;Tên thủ tục hành chính;Thời hạn giải quyết;Địa điểm thực hiện;Cơ quan thực hiện;Phí, lệ phí;Căn cứ pháp lý
 1;1.900004;Cấp phép đào giếng;10 ngày làm việc;Trung tâm Phục vụ hành chính công;Phòng Kinh tế;Không;Nghị định 1
 2;1.900005;Gia hạn phép đào giếng;05 ngày làm việc;Trung tâm Phục vụ hành chính công;Phòng Kinh tế;Không;Nghị định 1

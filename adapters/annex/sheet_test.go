@@ -81,13 +81,13 @@ func TestSampleCatalogueGives82Procedures(t *testing.T) {
 	}
 }
 
-func TestAWorkbookHasACatalogueSheetUnderATitle(t *testing.T) {
+func TestCatalogueSheetIsFoundBelowTitleInWorkbook(t *testing.T) {
 	book := xlsxOf(t, once(xlsxRow("Danh mục")+xlsxRow("Title,Code,Sector,Decision,Division,Time limit,Fee,Documents")+
 		xlsxRow("Đào giếng,1.9000030000000001,Thủy lợi,8/QĐ,Phòng Kinh tế,2 Giờ,5000,Đơn")))
 	wantParts(t, allTexts(checkSheet(t, []byte(book))), "dao-gieng-1-900003", "within: 2 giờ làm việc", "fee: 5000")
 }
 
-func TestABadRowIsLeftOutWithItsNumber(t *testing.T) {
+func TestInvalidRowIsSkippedAndReportedByNumber(t *testing.T) {
 	for row, want := range map[string]string{
 		"1.00008;A;;;Phòng Kinh tế;1 ngày":                 "all its digits",
 		"1.900077;A;;;Phòng Kinh tế;1 ngày":                "row 2 describes",
@@ -110,7 +110,7 @@ func TestABadRowIsLeftOutWithItsNumber(t *testing.T) {
 	}
 }
 
-func TestAnAnnexAndASheetKeepEachOthersParts(t *testing.T) {
+func TestAnnexAndCatalogueSheetImportsPreserveEachOthersData(t *testing.T) {
 	r := newRegistry(t)
 	details := []string{"sector: Chăn nuôi", "fee: 20.000 đồng", "needs: [applicant_name?, don_xin_the?, anh_dan_de?]"}
 	wantParts(t, r.publishRow(goatsRow).Text, append(details, "within: 9 ngày làm việc", "not_by: tham_dinh")...)
@@ -131,7 +131,7 @@ func TestAnAnnexAndASheetKeepEachOthersParts(t *testing.T) {
 	r.wantNoChange(goats)
 }
 
-func TestARowAmendsAllThatARowBuilt(t *testing.T) {
+func TestChangedSheetRowAmendsEveryPartOfSheetBuiltProcedure(t *testing.T) {
 	r := newRegistry(t)
 	first := r.publishRow(goatsRow)
 	r.put(first.Name, append([]byte("online: true\n"), first.Text...))
@@ -158,7 +158,7 @@ func TestARowAmendsAllThatARowBuilt(t *testing.T) {
 	r.wantNoChange(listHeading + "1.900077;;;8/QĐ-BNN")
 }
 
-func TestARowThatCannotAmendEverythingAmendsNothing(t *testing.T) {
+func TestSheetRowAmendsProcedureCompletelyOrNotAtAll(t *testing.T) {
 	r := newRegistry(t)
 	opts := Options{Lang: i18n.EN}
 	opts.Catalogue.divisions = []view.Choice{{Value: "kinh_te", Title: "Phòng Kinh tế"}}
@@ -173,7 +173,7 @@ func TestARowThatCannotAmendEverythingAmendsNothing(t *testing.T) {
 	}
 }
 
-func TestAnOlderRowSaysWhatItUndoes(t *testing.T) {
+func TestImportOfOlderSheetRowReportsWhatItReverts(t *testing.T) {
 	r := newRegistry(t)
 	opts := Options{Lang: i18n.EN}
 	later := r.publishRow(r.changed(goatsRow, "7/QĐ", "8/QĐ")).Text
@@ -186,7 +186,7 @@ func TestAnOlderRowSaysWhatItUndoes(t *testing.T) {
 	}
 }
 
-func TestARowSaysWhichDocumentsAreRequired(t *testing.T) {
+func TestSheetRowDeterminesRequiredDocuments(t *testing.T) {
 	r := newRegistry(t)
 	row := r.changed(goatsRow, "Đơn xin thẻ", "Đơn xin thẻ (bắt buộc)")
 	wantParts(t, r.publishRow(row).Text, "don_xin_the, anh_dan_de?]", "don_xin_the: Đơn xin thẻ\n")
@@ -220,7 +220,7 @@ func TestEachCaseOfASplitProcedureKeepsItsDocumentsAndFee(t *testing.T) {
 	}
 }
 
-func TestNoRuleOfTheDefaultStepsOutlivesThem(t *testing.T) {
+func TestAnnexStepsReplaceRulesOfDefaultSteps(t *testing.T) {
 	r := newRegistry(t)
 	r.publishRow(goatsRow)
 	twoSignatures := r.changed(goats, "Soát xét thẻ;Lãnh đạo Phòng Kinh tế", "Ký duyệt;Chủ tịch UBND xã")
@@ -229,7 +229,7 @@ func TestNoRuleOfTheDefaultStepsOutlivesThem(t *testing.T) {
 	}
 }
 
-func TestASheetCompletesTheShippedProcedures(t *testing.T) {
+func TestCatalogueSheetAddsDetailsToShippedProcedures(t *testing.T) {
 	files, _ := filepath.Glob(testenv.Root(t) + "/procedures/catalogue/*.yaml")
 	completed := 0
 	for _, name := range files {
@@ -252,7 +252,7 @@ func TestASheetCompletesTheShippedProcedures(t *testing.T) {
 	}
 }
 
-func TestATitleThatBeginsWithAnotherIsAskedAbout(t *testing.T) {
+func TestTitleWithAnotherTitleAsPrefixRaisesQuestion(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(r.changed(goats, goatsTitle, "1. Cấp thẻ\n")))
 	r.wantQuestions(r.read(goats), QuestionAmends)
@@ -260,7 +260,7 @@ func TestATitleThatBeginsWithAnotherIsAskedAbout(t *testing.T) {
 	wantParts(t, r.publishRow("1.900077;Cấp thẻ").Text, "procedure: cap-the\n", "code: [1.900077]")
 }
 
-func TestAnImportNamesTheApplicantAndBarsTheExaminer(t *testing.T) {
+func TestImportAddsApplicantNameAndSeparationOfDuties(t *testing.T) {
 	parts := []string{"  applicant_name:", "needs: [applicant_name?]", "not_by: kiem_dem_dan_de"}
 	r := newRegistry(t)
 	first := r.publish(r.read(goats)).Procedures[0]
@@ -287,7 +287,7 @@ func TestTheSectorComesFromTheHeadingAbove(t *testing.T) {
 	}
 }
 
-func TestWordsBesideALimitAreKeptOrAskedAbout(t *testing.T) {
+func TestTextBesideTimeLimitIsKeptOrRaisesQuestion(t *testing.T) {
 	for qualifier, want := range map[string]string{
 		" (nhận sau 15 giờ thì tính từ hôm sau)": QuestionTime,
 		" (trước 15h00)":                   QuestionTime,

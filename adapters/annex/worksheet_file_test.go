@@ -82,7 +82,7 @@ func saved(t *testing.T, book *excelize.File) []byte {
 	return out.Bytes()
 }
 
-func TestWorksheetFileIsReadBack(t *testing.T) {
+func TestWorksheetFileRoundTrips(t *testing.T) {
 	for _, name := range []string{"w.csv", "W.XLSX"} {
 		for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 			checkReadsAs(t, fileOf(t, answeredSheet(), name, lang), answeredSheet())
@@ -124,7 +124,7 @@ func TestWorkbookIsInVietnamese(t *testing.T) {
 	}
 }
 
-func TestWorkbookIsMadeForCorrecting(t *testing.T) {
+func TestWorkbookHasFrozenHeadingHighlightsAndDropDownLists(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.EN)
 	panes, err := book.GetPanes(sheet)
 	must(t, err)
@@ -216,7 +216,7 @@ func TestWorkbookIsReadAfterSavingAsText(t *testing.T) {
 	}
 }
 
-func TestSpoiltWorksheetIsRefused(t *testing.T) {
+func TestCorruptWorksheetIsRefused(t *testing.T) {
 	edited := func(edit func(book *excelize.File, sheet string) error) string {
 		book, sheet := openWorkbook(t, i18n.VI)
 		must(t, edit(book, sheet))
@@ -246,7 +246,7 @@ func TestSpoiltWorksheetIsRefused(t *testing.T) {
 	}
 }
 
-func TestCleanCellRemovesTheGuardOfAFormula(t *testing.T) {
+func TestCleanCellRemovesFormulaEscape(t *testing.T) {
 	for raw, want := range map[string]string{
 		"'=1":        "=1",
 		"''+ Ký":     "+ Ký",

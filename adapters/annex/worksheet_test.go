@@ -26,7 +26,7 @@ func reimported(t *testing.T, report *Report) *Report {
 	return imported(t, string(file))
 }
 
-func TestABadCellIsNamed(t *testing.T) {
+func TestWorksheetErrorNamesInvalidCell(t *testing.T) {
 	for want, rows := range map[string]string{
 		"A2": "ba,,step",
 		"C2": ",,bước đi",
@@ -53,7 +53,7 @@ func TestABadCellIsNamed(t *testing.T) {
 	}
 }
 
-func TestDoubts(t *testing.T) {
+func TestAmbiguousTablesRaiseQuestions(t *testing.T) {
 	const unknown = title + head + "B1;Đếm;Đầu mối;0,5 ngày\n" + two + total
 	checkAnnexes(t, map[string][]string{
 		"a sum that differs": {title + head + two + total, begin + "*signer(2,5 ngày)", "sum[4]"},
@@ -85,7 +85,7 @@ func TestDoubts(t *testing.T) {
 	})
 }
 
-func TestWhatIsMarkedStaysAndTheRestIsGuessedAgain(t *testing.T) {
+func TestReimportKeepsMarkedRowsAndReclassifiesTheRest(t *testing.T) {
 	t.Run("a heading that the guess has missed", func(t *testing.T) {
 		report := imported(t, title+"TT;Việc;Ai;Bao lâu\n"+one+two+total)
 		rowAt(t, report, 2).Kind = KindHeading
@@ -125,7 +125,7 @@ func TestWhatIsMarkedStaysAndTheRestIsGuessedAgain(t *testing.T) {
 	})
 }
 
-func TestAKeyIgnoresTheNumberButNotTheTime(t *testing.T) {
+func TestRowKeyIgnoresStepNumberButNotDuration(t *testing.T) {
 	keyOfStep := func(step string) string { return rowAt(t, imported(t, title+head+step+total), 3).Key }
 
 	key := keyOfStep("B2;Ký;Chủ tịch;0,5 ngày\n")
@@ -149,7 +149,7 @@ func TestAStepIssuesItsIntermediateResult(t *testing.T) {
 	}
 }
 
-func TestAnAlternativeIssuesForItsStep(t *testing.T) {
+func TestStepIssuesDocumentOfItsAlternative(t *testing.T) {
 	report := imported(t, annexOf("Ký thu hồi;Chủ tịch;1", "Ký hủy;Chủ tịch;1", "Ký cấp lại;Chủ tịch;2")+total)
 	rowAt(t, report, 4).Kind = KindAlternative
 	rowAt(t, report, 4).Issues = "Quyết định hủy"
@@ -159,7 +159,7 @@ func TestAnAlternativeIssuesForItsStep(t *testing.T) {
 	}
 }
 
-func TestEveryRowKeepsTheTimeOfAClass(t *testing.T) {
+func TestClassTimeLimitIsKeptForEveryKindOfRow(t *testing.T) {
 	const above = title + "TT;Việc;Ai;Thời gian;Thời gian ở đảo\n" +
 		"B1;Tiếp nhận;Bộ phận Một cửa;1;1\nB2;Xét;Chuyên viên;1;2\n"
 	for name, c := range map[string]struct{ rows, want string }{

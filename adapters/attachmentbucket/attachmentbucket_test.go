@@ -24,7 +24,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func TestBucket(t *testing.T) {
+func TestBucketPassesAttachmentSuiteAndLeavesNoObjects(t *testing.T) {
 	server := s3test.Start(t)
 	open := func(t *testing.T, address string) *Bucket {
 		b, err := New(address, server.Getenv)
@@ -112,7 +112,7 @@ func TestBucket(t *testing.T) {
 	})
 }
 
-func TestFaultyAddresses(t *testing.T) {
+func TestNewRejectsInvalidAddressesWithoutLeakingSecrets(t *testing.T) {
 	for address, want := range map[string]string{
 		"s3://papers/a":                                    "name the S3 server",
 		"s3://papers?endpoint=s3.example":                  "name the S3 server",

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-func TestAttachments(t *testing.T) {
+func TestAttachmentsPassConformanceSuiteAndLeaveNoFiles(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "papers")
 	storetest.RunAttachments(t, NewAttachments(dir))
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {

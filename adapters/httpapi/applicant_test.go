@@ -212,7 +212,7 @@ func tourAsApplicant(t *testing.T, record func(operation, method, path, body str
 	post("applicant-do", "/cases/"+number+"/actions/"+asked.Asks[0].Actions[0].ID, `{"input": {"photo": `+hoa.upload(t)+`}}`)
 }
 
-func TestAPortalServesItsProvince(t *testing.T) {
+func TestPortalTokenFilesApplicationsInDistrictsOfItsProvince(t *testing.T) {
 	w := newPortalFixture(t)
 	hoa, nobody := w.login("hoa"), caller{w, "portal", nil}
 
@@ -244,7 +244,7 @@ func TestAPortalServesItsProvince(t *testing.T) {
 	}
 }
 
-func TestOneRefusalNamesEveryBadAnswer(t *testing.T) {
+func TestFormRefusalListsEveryInvalidField(t *testing.T) {
 	w := newPortalFixture(t)
 	hoa := w.login("hoa")
 	apply := func(members string) response {
@@ -261,7 +261,7 @@ func TestOneRefusalNamesEveryBadAnswer(t *testing.T) {
 	hoa.post(t, "/uploads", "<html><script>", "File-Name: scan.pdf", "Content-Type: application/pdf").expect(http.StatusUnprocessableEntity)
 }
 
-func TestALoginAndAReceiptAreServedAlike(t *testing.T) {
+func TestApplicantRoutesTreatLoginAndReceiptCodeAlike(t *testing.T) {
 	for _, by := range []string{"login", "receipt"} {
 		t.Run(by, func(t *testing.T) {
 			w := newPortalFixture(t)
@@ -314,7 +314,7 @@ func TestALoginAndAReceiptAreServedAlike(t *testing.T) {
 	}
 }
 
-func TestAResultIsOnlyDownloaded(t *testing.T) {
+func TestResultIsServedAsDownloadOnlyIfRequestedOnline(t *testing.T) {
 	w := newPortalFixture(t)
 	hoa := w.login("hoa")
 	opened := hoa.apply(t, "xa-p")
@@ -335,7 +335,7 @@ func TestAResultIsOnlyDownloaded(t *testing.T) {
 	w.receipt(opened.Number, opened.Code).get(t, path).expect(http.StatusNotFound) // she did not choose an online result
 }
 
-func TestAReceiptCannotBeGuessed(t *testing.T) {
+func TestReceiptCodeCannotBeGuessed(t *testing.T) {
 	w := newPortalFixture(t)
 	opened := w.login("hoa").apply(t, "xa-p")
 	holder := w.receipt(opened.Number, opened.Code)
@@ -352,7 +352,7 @@ func TestAReceiptCannotBeGuessed(t *testing.T) {
 	holder.get(t, "/cases/"+opened.Number).expect(http.StatusTooManyRequests)
 }
 
-func TestApplicantsAndStaffKeepToTheirOwnRoutes(t *testing.T) {
+func TestApplicantsAndStaffCannotUseEachOthersRoutes(t *testing.T) {
 	w := newPortalFixture(t)
 	opened := w.login("hoa").apply(t, "xa-p")
 	w.newService(t, "xa-p", view.Service{Name: "inbox", Procedures: []string{"stall"}, ForOfficers: true})

@@ -11,7 +11,7 @@ import (
 
 // A scan can be uploaded, attached to a case and downloaded by authorised officers. No
 // upload can execute in a browser.
-func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
+func TestUploadedAttachmentsDownloadButCannotExecuteInBrowser(t *testing.T) {
 	w := newFixture(t)
 	const body = "--x\r\n\r\n%PDF-1.7\r\n--x--"
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/attachments", body, "Content-Type: multipart/form-data; boundary=x").
@@ -46,7 +46,7 @@ func TestAttachmentsComeBackAndCannotRun(t *testing.T) {
 	}
 }
 
-func TestAnAttachmentHasNamedFilesInOrder(t *testing.T) {
+func TestAttachmentKeepsFileNamesAndOrder(t *testing.T) {
 	w := newFixture(t)
 	var first, second render.UploadedAttachment
 	var c view.CommandResult

@@ -16,7 +16,7 @@ import (
 
 // An independent generator builds a client from the OpenAPI description, and a program
 // works with that client.
-func TestClientOfAnIndependentGenerator(t *testing.T) {
+func TestClientGeneratedFromOpenAPIDescriptionWorks(t *testing.T) {
 	generator := testenv.Program(t, "oapi-codegen")
 	stop := make(chan struct{})
 	defer close(stop)

@@ -20,7 +20,7 @@ func (w *fixture) serve(t testing.TB, c httpapi.Config) {
 	check(t, err)
 }
 
-func TestOnlyNamedOriginsCallTheAPI(t *testing.T) {
+func TestCORSAllowsOnlyConfiguredOrigins(t *testing.T) {
 	w := newFixture(t)
 	w.serve(t, httpapi.Config{Origins: []string{"https://Portal.example:443/"}})
 	const named, preflight = "https://portal.example", "Access-Control-Request-Method: POST"
@@ -59,7 +59,7 @@ func FuzzParseOrigin(f *testing.F) {
 	})
 }
 
-func TestFurtherHostsAndTheServersLanguage(t *testing.T) {
+func TestServerAcceptsConfiguredHostsAndDefaultsToItsLanguage(t *testing.T) {
 	w := newFixture(t)
 	w.serve(t, httpapi.Config{PublicURL: "https://cases.example", Hosts: []string{"motcua.internal"}, Language: i18n.EN})
 	for _, c := range []struct {
@@ -77,7 +77,7 @@ func TestFurtherHostsAndTheServersLanguage(t *testing.T) {
 	}
 }
 
-func TestAnUnknownFieldIsNamed(t *testing.T) {
+func TestErrorNamesUnknownRequestField(t *testing.T) {
 	w := newFixture(t)
 	for _, c := range [][3]string{
 		{"", `, "childUnits": {}`, "body.childUnits"}, {"?dry_run=1", "", "query.dry_run"}, {"", `, "Đỗ Minh 001090012345": 1`, "body"},

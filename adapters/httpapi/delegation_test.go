@@ -8,7 +8,7 @@ import (
 
 // Ward xa-b keeps the inspectors of xa-a in its file. Its administrator has no right in xa-a,
 // whose administrator has it in both.
-func TestAWardDoesNotAppointTheAuditorOfAnother(t *testing.T) {
+func TestWardAdministratorCannotAppointAuditorOfAnotherWard(t *testing.T) {
 	w := newFixture(t)
 	inspected := strings.Replace(ward("xa-a", "Nguyễn Văn An"), "roles: {", `roles: {auditor: ["xa-b:lanh-dao"], `, 1)
 	w.load(t, inspected)

@@ -196,7 +196,7 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (di
 	return diags
 }
 
-func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
+func TestEveryRouteEnforcesRightsOfReceivingDesk(t *testing.T) {
 	testenv.NeedFull(t)
 
 	var classified []string
@@ -227,7 +227,7 @@ func TestEveryRouteKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
 	}
 }
 
-func TestDeskListsAndFindsWhatItTookIn(t *testing.T) {
+func TestReceivingDeskListsAndFindsCasesItReceived(t *testing.T) {
 	p := newProvince(t)
 	session := p.sessionHeader(t, "near", "nga")
 	for _, path := range []string{"/cases?taken_in_by=near", "/cases?taken_in_by=near&open=true", "/find?text=minh"} {

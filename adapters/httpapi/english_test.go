@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestEnglishAbroadHasNoVietnameseHalf(t *testing.T) {
+func TestEnglishResponsesOutsideVietnamOmitVietnameseText(t *testing.T) {
 	w := newFixture(t)
 	w.load(t, strings.NewReplacer("calendar: vietnam", "calendar: england", `, administrator: ["xa-a:lanh-dao"]`, "").Replace(ward("shire", "Ann")))
 	w.tokens["ann"] = w.newToken(t, "shire", "an", time.Hour).Secret

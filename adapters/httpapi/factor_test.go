@@ -36,7 +36,7 @@ func (w *fixture) appCode(t *testing.T, key string) string {
 
 // Others open the officer's link before and after the officer does. The officer reloads the
 // page and mistypes a code, and reaches another node each time.
-func TestTheLinkDoesNotRevealTheSecondFactor(t *testing.T) {
+func TestInvitationLinkDoesNotRevealSecondFactorSecret(t *testing.T) {
 	const base = "http://localhost:8080"
 	w := newFixture(t)
 	people, err := signin.New(w.Engine, signin.Config{})

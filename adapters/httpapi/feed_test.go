@@ -101,7 +101,7 @@ func TestFeedsResumeWithoutGap(t *testing.T) {
 	}
 }
 
-func TestFeedsHaveAQuota(t *testing.T) {
+func TestOpenFeedsAreLimitedByQuota(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)
 	server := httptest.NewServer(w)
@@ -126,7 +126,7 @@ func TestFeedsHaveAQuota(t *testing.T) {
 }
 
 // A revoked token receives no more events, and cannot have created another token.
-func TestARevokedTokenIsWorthNothing(t *testing.T) {
+func TestRevokedTokenReceivesNoEventsAndLeavesNoOtherToken(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)
 	server := httptest.NewServer(w)
@@ -183,7 +183,7 @@ func BenchmarkFeeds(b *testing.B) {
 
 // After an epoch has begun, no token works until an administrator approves it. A follower goes on
 // from a position that survived, and is told of one that did not.
-func TestAFollowerAcrossAnEpoch(t *testing.T) {
+func TestFeedResumesOnlyFromSurvivingPositionAfterNewEpoch(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)
 	server := httptest.NewServer(w)

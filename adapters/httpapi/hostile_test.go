@@ -142,7 +142,7 @@ type broken struct{}
 func (broken) Read([]byte) (int, error) { return 0, errors.New(mark) }
 
 // Every bad request gets a clear problem that echoes none of it, and writes no entry.
-func TestNothingBadGetsThrough(t *testing.T) {
+func TestInvalidRequestsAreRejectedWithoutEchoOrJournalEntry(t *testing.T) {
 	w := newFixture(t)
 	var c view.CommandResult
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", twoCopies, "Idempotency-Key: used").

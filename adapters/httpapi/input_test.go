@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestANumberAndItsTextAreTheSameCommand(t *testing.T) {
+func TestNumberAsJSONNumberOrStringIsSameCommand(t *testing.T) {
 	w := newFixture(t)
 	open := func(copies string) (opened view.CommandResult) {
 		body := `{"procedure": "extract", "key": "k", "input": {"requester": ["Đỗ Minh"], "reason": "", "copies": ` + copies + `}}`
@@ -26,7 +26,7 @@ func TestANumberAndItsTextAreTheSameCommand(t *testing.T) {
 	}
 }
 
-func TestAnOpeningMayNameTheEventOfItsOption(t *testing.T) {
+func TestOpenRequestAcceptsEventNamedInOptions(t *testing.T) {
 	w := newFixture(t)
 	var doc view.Options
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/options", `{"procedure": "extract"}`).expect(http.StatusOK, &doc)
@@ -37,7 +37,7 @@ func TestAnOpeningMayNameTheEventOfItsOption(t *testing.T) {
 	}
 }
 
-func TestOneProblemListsEveryBadInputWithoutItsValue(t *testing.T) {
+func TestErrorListsEveryInvalidInputWithoutItsValue(t *testing.T) {
 	w := newFixture(t)
 	const body = `{"procedure": "extract", "input": {"copies": 4711.5, "colour": "crimson", "Đỗ Minh": true}}`
 	var problem wire.Problem
@@ -61,7 +61,7 @@ func TestOneProblemListsEveryBadInputWithoutItsValue(t *testing.T) {
 	}
 }
 
-func TestAFormerMemberIsRefusedWithWhatToWrite(t *testing.T) {
+func TestObsoleteRequestFieldIsRefusedWithItsReplacement(t *testing.T) {
 	w := newFixture(t)
 	commands := "/api/v1/cases/" + w.open(t).Number + "/commands"
 	for member, want := range map[string]string{
@@ -85,7 +85,7 @@ func TestAFormerMemberIsRefusedWithWhatToWrite(t *testing.T) {
 	}
 }
 
-func TestTheDescriptionHasWhatAWebhookReceives(t *testing.T) {
+func TestOpenAPIDescribesWebhookPayload(t *testing.T) {
 	var description struct {
 		Webhooks map[string]struct {
 			Post struct{ RequestBody json.RawMessage }

@@ -74,7 +74,7 @@ func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.R
 	return p, asking, confidential
 }
 
-func TestEveryRouteOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
+func TestConsultedOfficeIsRefusedOnEveryRouteOfRequestingCase(t *testing.T) {
 	p, asking, confidential := newAskingProvince(t)
 	refs := []string{asking.Number, asking.Case, confidential.Number, confidential.Case}
 
@@ -103,7 +103,7 @@ func TestEveryRouteOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
 	}
 }
 
-func TestNoRouteShowsAConfidentialCaseToTheAskedOffice(t *testing.T) {
+func TestNoRouteShowsConfidentialCaseToConsultedOffice(t *testing.T) {
 	testenv.NeedFull(t)
 
 	p, asking, confidential := newAskingProvince(t)

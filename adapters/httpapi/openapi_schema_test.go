@@ -18,7 +18,7 @@ import (
 
 // descriptions.json says what the comments and constants say, and every field that is backed
 // by constants has an enum.
-func TestDescriptionsFollowTheSource(t *testing.T) {
+func TestOpenAPIDescriptionsFollowTheSourceComments(t *testing.T) {
 	testenv.NeedFull(t)
 
 	source := readSource(t)
@@ -65,7 +65,7 @@ func sortedText(values []any) (texts []string) {
 	return texts
 }
 
-func TestGeneratorNoticesPlantedChanges(t *testing.T) {
+func TestDescriptionGeneratorDetectsInjectedSourceChanges(t *testing.T) {
 	testenv.NeedFull(t)
 	source := readSource(t,
 		"// The outcomes of cases.", `const Mislaid Outcome = "mislaid" // nobody can find it`,
@@ -172,7 +172,7 @@ func (d apiDescription) undescribed() (diags []string) {
 	return diags
 }
 
-func TestEverythingIsDescribedInEnglish(t *testing.T) {
+func TestEveryOpenAPIElementIsDescribedInEnglish(t *testing.T) {
 	d := readDescription(t)
 	if diags := d.undescribed(); len(diags) > 0 {
 		t.Fatalf("give a field a comment and run go test -tags full ./adapters/httpapi -run FollowTheSource -update, or give a parameter a doc tag:\n%s",
@@ -192,7 +192,7 @@ func TestEverythingIsDescribedInEnglish(t *testing.T) {
 }
 
 // A client need not look for null in any list.
-func TestArraysAreNotNullable(t *testing.T) {
+func TestOpenAPIArraysAreNotNullable(t *testing.T) {
 	var nullable []string
 	for name, schema := range readDescription(t).Components.Schemas {
 		for key, p := range schema.Properties {

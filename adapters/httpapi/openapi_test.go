@@ -103,7 +103,7 @@ type example struct {
 }
 
 // Every operation has an example, which matches its schema. Responses are checked by send.
-func TestAnswersAreAsDescribed(t *testing.T) {
+func TestResponsesAreAsDescribedInOpenAPI(t *testing.T) {
 	w := newFixture(t)
 	text, err := os.ReadFile("examples.json")
 	check(t, err)
@@ -230,7 +230,7 @@ func validate(schema *jsonschema.Schema, text []byte) error {
 	return schema.Validate(doc)
 }
 
-func TestSchemasCatchPlantedFaults(t *testing.T) {
+func TestSchemaValidationCatchesInjectedErrors(t *testing.T) {
 	w := newFixture(t)
 	path := "/api/v1/cases/" + w.open(t).Number
 	good := w.send(t, "xa-a/an", http.MethodGet, path, "").expect(http.StatusOK).Body.String()
@@ -259,7 +259,7 @@ func TestSchemasCatchPlantedFaults(t *testing.T) {
 
 // The tour has one small procedure and a case in good time. These documents have the rest: every
 // shipped procedure, late and ended cases with findings, and empty lists.
-func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
+func TestUncommonResponsesMatchTheirSchemas(t *testing.T) {
 	w := newFixture(t)
 	get := func(path string) response {
 		t.Helper()
@@ -290,7 +290,7 @@ func TestRarerAnswersMatchTheirSchemas(t *testing.T) {
 }
 
 // An independent checker finds nothing wrong with the description.
-func TestDescriptionIsSound(t *testing.T) {
+func TestOpenAPIDescriptionPassesIndependentValidator(t *testing.T) {
 	testenv.NeedFull(t)
 
 	w := newFixture(t)

@@ -19,7 +19,7 @@ import (
 )
 
 // Requests for the public pages hang until there is room for no more. Staff and portals do not notice.
-func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
+func TestFloodOfPublicRequestsDoesNotBlockStaff(t *testing.T) {
 	w := newPortalFixture(t)
 	arrived, released := make(chan struct{}), make(chan struct{})
 	node := w.newNode(t, httpapi.Config{Public: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -77,7 +77,7 @@ func TestAFloodLeavesRoomForTheStaff(t *testing.T) {
 	expect(http.StatusOK, "2001:db8::1", "/public", "")
 }
 
-func TestSlowUploadsOfOneLoginLeaveRoomForTheOthers(t *testing.T) {
+func TestSlowUploadsOfOneLoginDoNotBlockOtherLogins(t *testing.T) {
 	w := newPortalFixture(t)
 	var uploads sync.WaitGroup
 	defer testenv.WaitFor(t, "the uploads to end", uploads.Wait)
@@ -99,7 +99,7 @@ func TestSlowUploadsOfOneLoginLeaveRoomForTheOthers(t *testing.T) {
 }
 
 // The clock of this test is virtual.
-func TestAStrangersSlowBodyKeepsNoConnection(t *testing.T) {
+func TestSlowAnonymousBodyCannotHoldConnectionOpen(t *testing.T) {
 	w := newFixture(t)
 	synctest.Test(t, func(t *testing.T) {
 		client, connection := net.Pipe()
@@ -121,7 +121,7 @@ func TestAStrangersSlowBodyKeepsNoConnection(t *testing.T) {
 }
 
 // An upload has 30 seconds, a second more for each 4 kB, and at most 15 minutes. The clock of this test is virtual.
-func TestAnUploadMustKeepPace(t *testing.T) {
+func TestUploadBelowMinimumRateTimesOut(t *testing.T) {
 	w := newPortalFixture(t)
 	for _, c := range []struct {
 		name            string
@@ -205,7 +205,7 @@ func TestHugeRequestsOfApplicantsAreCutOff(t *testing.T) {
 	}
 }
 
-func TestAPanicIsObservedAsAFailure(t *testing.T) {
+func TestHandlerPanicIsReportedToObserverAsFailure(t *testing.T) {
 	var observed int
 	node := newFixture(t).newNode(t, httpapi.Config{
 		Public:  http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("a fault") }),

@@ -13,7 +13,7 @@ import (
 )
 
 // A program in another language needs nothing but the API.
-func TestPageInPython(t *testing.T) {
+func TestPythonExampleListsOfficersCasesThroughAPI(t *testing.T) {
 	python := testenv.Program(t, "python3")
 	w := newFixture(t)
 	server := httptest.NewServer(w)

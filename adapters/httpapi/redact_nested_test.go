@@ -18,7 +18,7 @@ func TestInputIsRedactedInsideOtherQuotationMarks(t *testing.T) {
 	}
 }
 
-func TestTheFieldOfAFilterIsRedacted(t *testing.T) {
+func TestFilterFieldIsRedactedInErrors(t *testing.T) {
 	const field = "a» SECRET «b"
 	c := &call{r: httptest.NewRequest("GET", "/?value="+url.QueryEscape(field+"=1"), nil), operation: &huma.Operation{}}
 	if got, _ := c.redact("no field «"+field+"»", nil); got != "no field …" {
@@ -26,7 +26,7 @@ func TestTheFieldOfAFilterIsRedacted(t *testing.T) {
 	}
 }
 
-func TestANameThatLooksLikeAnIndexIsNoPlace(t *testing.T) {
+func TestSafePlaceStripsMalformedIndexFromErrorLocation(t *testing.T) {
 	list := &huma.Schema{Items: &huma.Schema{}}
 	body := &huma.MediaType{Schema: &huma.Schema{Properties: map[string]*huma.Schema{"districts": list}}}
 	content := map[string]*huma.MediaType{"application/json": body}

@@ -107,7 +107,7 @@ type subject struct{ district, officer, id, token string }
 // Every officer calls every route for their own data, a colleague's and another
 // district's. It is also called anonymously and with expired and revoked tokens. The
 // table of rights predicts each status.
-func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
+func TestEveryRouteEnforcesPermissionTable(t *testing.T) {
 	stopped := make(chan struct{})
 	close(stopped) // so that feeds end at once
 	w := newFixture(t, stopped)
@@ -148,7 +148,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			t.Errorf("nobody tries %s: add a request to it", id)
 			continue
 		}
-		if isForApplicants(right) { // TestApplicantsAndStaffKeepToTheirOwnRoutes tries these
+		if isForApplicants(right) { // TestApplicantsAndStaffCannotUseEachOthersRoutes tries these
 			continue
 		}
 		if right == "anybody" {

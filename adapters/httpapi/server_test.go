@@ -12,7 +12,7 @@ import (
 
 // A case runs from opening to its end. No command takes effect twice, and a concurrent
 // change is detected.
-func TestACaseFromTheDeskToItsEnd(t *testing.T) {
+func TestCaseRunsToEndWithIdempotentCommandsAndConflictDetection(t *testing.T) {
 	w := newFixture(t)
 	var opened, again, moved view.CommandResult
 	var late wire.Problem
@@ -75,7 +75,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 
 // Badly formatted input is reported with its place. A megabyte of names takes no longer
 // than a megabyte of text.
-func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
+func TestMalformedInputIsReportedWithItsLocation(t *testing.T) {
 	w := newFixture(t)
 	many := strings.Builder{}
 	for i := range 50_000 {
@@ -94,7 +94,7 @@ func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 }
 
 // Continuing a ward takes over all its cases, so it needs that ward's administrator.
-func TestNobodyTakesAnotherWardOver(t *testing.T) {
+func TestTakingOverWardRequiresItsAdministrator(t *testing.T) {
 	w := newFixture(t)
 	for _, path := range []string{"/api/v1/districts/xa-b", "/api/v1/districts/xa-b?on=2027-01-01"} {
 		file := ward("xa-b", "An")
@@ -104,7 +104,7 @@ func TestNobodyTakesAnotherWardOver(t *testing.T) {
 }
 
 // The options for an erasure agree with what the command does.
-func TestOptionsKnowOfErasing(t *testing.T) {
+func TestErasureOptionsAgreeWithEraseCommand(t *testing.T) {
 	w := newFixture(t)
 	a := w.open(t)
 	const erase = `{"event": "erase", "input": {"field": "applicant", "reason": "asked for"}}`
@@ -119,7 +119,7 @@ func TestOptionsKnowOfErasing(t *testing.T) {
 }
 
 // A ward's administrator may load its file even if they serve in another ward.
-func TestAnAdministratorOfAnotherWardLoadsItsFile(t *testing.T) {
+func TestAdministratorServingInAnotherWardCanLoadDistrictFile(t *testing.T) {
 	w := newFixture(t)
 	file := strings.Replace(ward("xa-b", "An"), "head: an", "head: binh", 1)
 	w.send(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file, "Content-Type", "application/yaml").expect(http.StatusOK)
@@ -130,7 +130,7 @@ func TestAnAdministratorOfAnotherWardLoadsItsFile(t *testing.T) {
 }
 
 // The next version renames a step, and makes a field searchable.
-func TestCasesMigrateWithAMapOfStatesAndAreFoundByAValue(t *testing.T) {
+func TestMigratedCasesFollowStateMapAndBecomeSearchable(t *testing.T) {
 	w := newFixture(t)
 	opened, administrator := w.open(t), w.sessionHeader(t, "xa-a", "chi")
 	next := strings.NewReplacer("version: 1", "version: 2", "examine", "check", "type: integer", "type: integer, search: true")

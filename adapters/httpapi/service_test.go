@@ -52,7 +52,7 @@ func (w *fixture) loadOnline(t *testing.T, ward string) {
 // A service calls every route: for each kind of person, about its own case, about one of another procedure
 // and about another district. It gets through only where it is listed here, so a new route is closed to it
 // until somebody decides otherwise.
-func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
+func TestServiceTokenIsRefusedOnEveryUnlistedRoute(t *testing.T) {
 	stopped := make(chan struct{})
 	close(stopped) // so that feeds end at once
 	w := newFixture(t, stopped)
@@ -99,7 +99,7 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 			if !isTried || right == "anybody" { // the test of the table of rights reports the first
 				continue
 			}
-			if isForApplicants(right) { // TestApplicantsAndStaffKeepToTheirOwnRoutes tries these
+			if isForApplicants(right) { // TestApplicantsAndStaffCannotUseEachOthersRoutes tries these
 				continue
 			}
 			expect := func(what string, isAllowed bool, district, procedure, ref string) {
@@ -136,7 +136,7 @@ func TestEveryRouteKeepsAServiceInItsPlace(t *testing.T) {
 	}
 }
 
-func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
+func TestServiceTokenCanPerformOnlyItsOwnTasks(t *testing.T) {
 	w := newFixture(t)
 	w.loadOnline(t, posts)
 	for _, task := range []string{"search", "charge"} {
@@ -186,7 +186,7 @@ func TestAServiceDoesItsOwnTasksOnly(t *testing.T) {
 	finish("search", "slow", "If-Match: "+slow).expect(http.StatusPreconditionFailed)
 }
 
-func TestAnAdministratorIssuesAService(t *testing.T) {
+func TestAdministratorCanIssueServiceToken(t *testing.T) {
 	w := newFixture(t)
 	chi := w.sessionHeader(t, "xa-a", "chi")
 	issue := func(who, service string, headers ...string) response {

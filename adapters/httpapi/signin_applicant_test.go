@@ -145,7 +145,7 @@ func (b *browser) expectSignedIn(t *testing.T, path, applicant, officer string) 
 	}
 }
 
-func TestARealProviderSignsApplicantsAndOfficersIn(t *testing.T) {
+func TestRealOpenIDProviderSignsInApplicantsAndOfficers(t *testing.T) {
 	testenv.NeedFull(t)
 
 	p, w := startRealProvider(t), newFixture(t)

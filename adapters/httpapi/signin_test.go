@@ -145,7 +145,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	}
 }
 
-func TestGuessingGets429(t *testing.T) {
+func TestPasswordGuessingGetsStatus429(t *testing.T) {
 	w := newFixture(t)
 	b := newBrowser(w, "http://localhost:8080")
 	form := url.Values{"login": {"an"}, "password": {"wrong"}}
@@ -160,7 +160,7 @@ func TestGuessingGets429(t *testing.T) {
 }
 
 // The redirect after signing in never leaves this server.
-func TestNobodyIsSentElsewhere(t *testing.T) {
+func TestSignInNeverRedirectsToAnotherSite(t *testing.T) {
 	w := newFixture(t)
 	people, err := signin.New(w.Engine, signin.Config{})
 	check(t, err)
@@ -180,7 +180,7 @@ func TestNobodyIsSentElsewhere(t *testing.T) {
 }
 
 // Links use the public URL even if a proxy rewrites the host to localhost.
-func TestLinksLeadToThePublicAddress(t *testing.T) {
+func TestLinksUsePublicURLBehindProxy(t *testing.T) {
 	w := newFixture(t)
 	h, err := httpapi.New(w.Engine, httpapi.Config{Access: w.people, PublicURL: "https://motcua.example/"})
 	check(t, err)
@@ -202,7 +202,7 @@ func TestLinksLeadToThePublicAddress(t *testing.T) {
 }
 
 // Impersonation works only in a demo, and only from its own machine.
-func TestPlayingSomebodyNeedsADemonstration(t *testing.T) {
+func TestImpersonationWorksOnlyInLocalDemo(t *testing.T) {
 	w := newFixture(t)
 	as := url.Values{"as": {"an"}, "district": {"xa-b"}}
 	expectPage(t, newBrowser(w, "http://localhost:8080").send(t, "/sign-in", as), 401)
@@ -223,7 +223,7 @@ func replaced(text, old, new string) string {
 	return strings.Replace(text, old, new, 1)
 }
 
-func TestADeskThatUpdatesItselfKeepsNoSessionAlive(t *testing.T) {
+func TestAutomaticPageRefreshDoesNotExtendSession(t *testing.T) {
 	w := newFixture(t, nil)
 	attended, unattended := w.sessionHeader(t, "xa-a", "an"), w.sessionHeader(t, "xa-a", "an")
 	for i, status := range []int{http.StatusOK, http.StatusUnauthorized} {

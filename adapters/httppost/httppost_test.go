@@ -25,7 +25,7 @@ const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 
 var loopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 
-func TestTheLibraryOfTheStandardAcceptsOurSignature(t *testing.T) {
+func TestStandardWebhooksLibraryAcceptsSignature(t *testing.T) {
 	verifier, err := standardwebhooks.NewWebhook(secret)
 	if err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func resolveAllNames(t *testing.T, address func() [4]byte) {
 	}}
 }
 
-func TestNeitherANameNorARedirectLeadsInside(t *testing.T) {
+func TestDNSNamesAndRedirectsCannotReachPrivateAddresses(t *testing.T) {
 	var calls atomic.Int32
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		calls.Add(1)
@@ -133,7 +133,7 @@ func TestNeitherANameNorARedirectLeadsInside(t *testing.T) {
 	}
 }
 
-func TestAnAnswerConcernsTheReceiverOrTheMessage(t *testing.T) {
+func TestSendClassifiesStatusAsRejectedOrRetryable(t *testing.T) {
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		status, _ := strconv.Atoi(r.FormValue("status"))
 		w.Header().Set("Retry-After", r.FormValue("wait"))

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
-func TestANotificationArrivesAsItWasWritten(t *testing.T) {
+func TestNotificationIsDeliveredUnchanged(t *testing.T) {
 	server := mailtest.Start(t)
 	send := func(address, to string) error {
 		sender, err := mail.NewSender(address, "motcua@ward.example")
@@ -50,7 +50,7 @@ func TestANotificationArrivesAsItWasWritten(t *testing.T) {
 	}
 }
 
-func TestNoPasswordLeavesTheMachineInTheClear(t *testing.T) {
+func TestPasswordIsNeverSentToRemoteServerWithoutTLS(t *testing.T) {
 	for server, want := range map[string]error{
 		"smtp://u:p@mail.example": nil, "smtps://u:p@mail.example": nil, "smtp+plain://10.0.0.5": nil, "smtp+plain://u:p@10.0.0.5": mail.ErrServer,
 		"mail.example:587": mail.ErrServer, "http://mail.example:25": mail.ErrServer, "smtp://u:a/b@mail.example": mail.ErrServer,
@@ -61,7 +61,7 @@ func TestNoPasswordLeavesTheMachineInTheClear(t *testing.T) {
 	}
 }
 
-func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
+func TestOnlyRejectedRecipientIsPermanentFailure(t *testing.T) {
 	server := mailtest.Start(t)
 	for _, c := range []struct{ from, to, want string }{
 		{"motcua@ward.example", "nobody@home.example", "*errs.RejectedError of the address"},
@@ -87,7 +87,7 @@ func TestOnlyARefusalOfTheRecipientIsFinal(t *testing.T) {
 	}
 }
 
-func TestNoTextAddsAHeaderOrARecipient(t *testing.T) {
+func TestMessageTextCannotInjectHeaderOrRecipient(t *testing.T) {
 	server := mailtest.Start(t)
 	sender, err := mail.NewSender(server.URL, "motcua@ward.example")
 	if err != nil {

@@ -44,7 +44,7 @@ func certified(t *testing.T, ip string, isTrusted bool) *tls.Config {
 	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
 }
 
-func TestAnotherMachineGetsNothingWithoutTLS(t *testing.T) {
+func TestNothingIsSentToRemoteServerWithoutTLS(t *testing.T) {
 	good, unknown, others := certified(t, remote, true), certified(t, remote, false), certified(t, "10.0.0.5", true)
 	for name, x := range map[string]struct {
 		scheme string

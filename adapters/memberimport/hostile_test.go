@@ -43,7 +43,7 @@ func (f *fixture) paddedWorkbook(sheets, rows int) string {
 	return out.String()
 }
 
-func TestAnUploadHasOneBudget(t *testing.T) {
+func TestSizeLimitAppliesToWholeUpload(t *testing.T) {
 	f := newFixture(t)
 	mergedText := "<table><tr><td>Code<td>Login<tr><td rowspan=9999>" + strings.Repeat("a", maxCellBytes) +
 		strings.Repeat("<tr>", 5000) + "</table>"
@@ -68,7 +68,7 @@ func TestAnUploadHasOneBudget(t *testing.T) {
 	f.expectDistricts("tinh")
 }
 
-func TestALargeProvinceIsWithinTheBudget(t *testing.T) {
+func TestLargeProvinceFitsWithinSizeLimit(t *testing.T) {
 	const officer = "17611,can.bo.%d,Nguyễn Thị Thu Hà,Phòng Văn hóa - Xã hội,officer\n"
 	rows := readBook([]source.File{
 		{Name: "a", Text: []byte("Code,Title\n" + numbered("%d,Xã Tân An\n", 200))},
@@ -79,7 +79,7 @@ func TestALargeProvinceIsWithinTheBudget(t *testing.T) {
 	}
 }
 
-func TestAtMost100FaultsAreReported(t *testing.T) {
+func TestAtMost100DiagnosticsAreReported(t *testing.T) {
 	f := newFixture(t)
 	var hundred []string
 	for line := 2; line <= 101; line++ {
@@ -93,7 +93,7 @@ func TestAtMost100FaultsAreReported(t *testing.T) {
 	f.expectRefusal([]string{"Code,Title\n" + numbered("%d,\n", 3000)}, andMore...)
 }
 
-func TestAFaultQuotesOnlyTheStartOfACell(t *testing.T) {
+func TestDiagnosticQuotesOnlyStartOfLongCell(t *testing.T) {
 	sheet := "Code,Title\n9,A" + strings.Repeat(","+strings.Repeat("ễ", 600), 200) + "\n"
 	newFixture(t).expectRefusal([]string{sheet}, "a, row 2: «"+strings.Repeat("ễ", 200)+"…» stands under no heading")
 }

@@ -179,7 +179,7 @@ func (f *fixture) expectRefusal(sheets []string, want ...string) {
 	}
 }
 
-func TestSheetsAsOfficesSaveThem(t *testing.T) {
+func TestLoadToleratesVariationsInSheetFormat(t *testing.T) {
 	english := strings.NewReplacer("Mã cơ quan", "CODE", "Tên cơ quan", "Title", "Cấp", "Cấp / Level", "Nhóm", "Classes",
 		"Tài khoản", "Login", "Họ và tên", "Name", "Đơn vị", "Unit", "Vai trò", "Roles")
 	for name, change := range map[string]func(string) string{
@@ -202,7 +202,7 @@ func TestSheetsAsOfficesSaveThem(t *testing.T) {
 	}
 }
 
-func TestTheBlankWorkbookIsFilledIn(t *testing.T) {
+func TestBlankWorkbookCanBeFilledInAndLoaded(t *testing.T) {
 	f := newFixture(t)
 	var blank bytes.Buffer
 	f.must(WriteBlank(&blank, f.file("tinh").Wards, i18n.VI))
@@ -251,7 +251,7 @@ func TestRolesAreWrittenAndShownByTitle(t *testing.T) {
 	}
 }
 
-func TestARowGivesTheDeskItsAddressAndTelephone(t *testing.T) {
+func TestDistrictRowSetsDeskAddressAndTelephone(t *testing.T) {
 	for desk, bindings := range map[string]string{"ubnd": "signer: ubnd", "van-hoa": "one_stop: van-hoa"} {
 		f := newFixture(t)
 		f.loadFile(strings.Replace(provinceFile, "signer: ubnd", bindings, 1))
@@ -267,7 +267,7 @@ func TestARowGivesTheDeskItsAddressAndTelephone(t *testing.T) {
 	}
 }
 
-func TestAllFaultsAreReportedAndNothingIsLoaded(t *testing.T) {
+func TestInvalidSheetsReportAllDiagnosticsAndLoadNothing(t *testing.T) {
 	f := newFixture(t)
 	f.expectRefusal([]string{districtSheet + `4,Xã Trùng
 11,
@@ -311,7 +311,7 @@ func TestAllFaultsAreReportedAndNothingIsLoaded(t *testing.T) {
 	f.expectDistricts("tinh")
 }
 
-func TestAnOldWorkbookUndoesNoChangeOfStaff(t *testing.T) {
+func TestReloadingOldWorkbookKeepsLaterStaffChanges(t *testing.T) {
 	f := newFixture(t)
 	f.mustLoad(districtSheet+"9,Xã Mới\n", staffSheet)
 	ward := f.file(firstWard)
@@ -331,7 +331,7 @@ func TestAnOldWorkbookUndoesNoChangeOfStaff(t *testing.T) {
 	f.expectRefusal([]string{"Code,Title\n90,Xã Mới\n"}, "a, row 2: «Xã Mới» exists already")
 }
 
-func TestAnOldWorkbookRestoresNoReplacedValue(t *testing.T) {
+func TestReloadingOldWorkbookKeepsReplacedValues(t *testing.T) {
 	const headings = "Code,Title,Classes,Desk address,Desk telephone,land_office\n"
 	const old = headings + "4,Xã Tân An,remote,1 phố Cũ,0900 000 100,4: Ủy ban\n"
 	f := newFixture(t)
@@ -343,7 +343,7 @@ func TestAnOldWorkbookRestoresNoReplacedValue(t *testing.T) {
 	}
 }
 
-func TestAnOldWorkbookUndoesNoMerger(t *testing.T) {
+func TestReloadingOldWorkbookKeepsLaterMerger(t *testing.T) {
 	f := newFixture(t)
 	f.mustLoad(districtSheet, staffSheet)
 	f.loadFile("language: 1\ndistrict: gop\nprovince: tinh\ncontinues: [" + firstWard + ", " + secondWard + "]\n")
@@ -354,7 +354,7 @@ func TestAnOldWorkbookUndoesNoMerger(t *testing.T) {
 }
 
 // The worst moment is after a district's register has been written, and before its names have.
-func TestAnInterruptedLoadIsRepeated(t *testing.T) {
+func TestInterruptedLoadCanBeRepeated(t *testing.T) {
 	for _, district := range []string{landOffice, firstWard, secondWard} {
 		f := newFixture(t)
 		f.store.district = district
@@ -367,7 +367,7 @@ func TestAnInterruptedLoadIsRepeated(t *testing.T) {
 	}
 }
 
-func TestWhoLoadsIntoWhichProvince(t *testing.T) {
+func TestLoadRequiresAdministratorOfTargetProvince(t *testing.T) {
 	f := newFixture(t)
 	f.loadFile(strings.NewReplacer("tinh", "khac", "lan:", "mai:").Replace(provinceFile))
 	if _, _, err := f.load(districtSheet, staffSheet); !errors.Is(err, errs.ErrInvalid) {

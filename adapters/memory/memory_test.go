@@ -10,10 +10,10 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-func TestStore(t *testing.T) {
+func TestStorePassesConformanceSuite(t *testing.T) {
 	storetest.Run(t, func(t testing.TB, virtual bool) store.Store {
 		return New(Config{Virtual: virtual})
 	}, storetest.Capabilities{})
 }
 
-func TestAttachments(t *testing.T) { storetest.RunAttachments(t, &Attachments{}) }
+func TestAttachmentsPassConformanceChecks(t *testing.T) { storetest.RunAttachments(t, &Attachments{}) }

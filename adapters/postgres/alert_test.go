@@ -17,7 +17,7 @@ import (
 )
 
 // The whole way from each stall to Prometheus is tested in cmd/internal/server, under ./test.sh alerts.
-func TestAlertsNeedNoRequest(t *testing.T) {
+func TestDatabaseAlertsAreRaisedWithoutUserRequests(t *testing.T) {
 	cluster := pgtest.OwnCluster(t)
 	db := sqlx.MustOpen("postgres", cluster.Address("postgres"))
 	defer db.Close()

@@ -214,7 +214,7 @@ var alterations = map[string][]string{
 	"timestamp with time zone": {"coalesce(@, '2026-11-16') + interval '1000 hours'", "'infinity'", "'-infinity'"},
 }
 
-func TestEveryAlteredColumnIsFound(t *testing.T) {
+func TestAuditDetectsEveryAlteredColumn(t *testing.T) {
 	a := newArchive(t)
 	tried := 0
 	for _, table := range a.tables {
@@ -251,7 +251,7 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 	}
 }
 
-func TestEveryDeletedRowIsFound(t *testing.T) {
+func TestAuditDetectsEveryDeletedRow(t *testing.T) {
 	a := newArchive(t)
 	for _, table := range a.tables {
 		columns := strings.Join(a.query(`select quote_ident(column_name) from information_schema.columns
@@ -269,7 +269,7 @@ func TestEveryDeletedRowIsFound(t *testing.T) {
 	}
 }
 
-func TestRowsThatBelongNowhereAreFound(t *testing.T) {
+func TestAuditDetectsOrphanRows(t *testing.T) {
 	a := newArchive(t)
 	for _, table := range a.tables {
 		if table == "district" {

@@ -8,10 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// TestStoreThroughAPooler runs the suite through pgbouncer in transaction
+// TestStorePassesConformanceSuiteThroughPgBouncer runs the suite through pgbouncer in transaction
 // mode, where consecutive statements of a connection may run in different
 // sessions. The URL is that of a member of the application role.
-func TestStoreThroughAPooler(t *testing.T) {
+func TestStorePassesConformanceSuiteThroughPgBouncer(t *testing.T) {
 	own := address(fresh(t, false))
 	pooled := pgtest.Bouncer(t, own, userOf(t, login(t, own, "in role motcua_app")))
 	for _, c := range storetest.Checks() {

@@ -102,7 +102,7 @@ func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 }
 
 // Health warns if the owner cannot see other users' sessions.
-func TestHealthSaysWhatItCannotSee(t *testing.T) {
+func TestHealthWarnsIfOtherSessionsAreInvisible(t *testing.T) {
 	s := fresh(t, false)
 	login(t, address(s), "", "alter function motcua.health_v4() owner to $")
 	found, err := s.Health(ctx)

@@ -331,7 +331,7 @@ func race(a, b shop, ref string, want int64, id func(int) string) error {
 	return nil
 }
 
-func TestAProgramsRowsCommitWithTheMove(t *testing.T) {
+func TestApplicationRowsCommitAtomicallyWithTransition(t *testing.T) {
 	for _, driver := range joinDrivers {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
@@ -359,7 +359,7 @@ func TestAProgramsRowsCommitWithTheMove(t *testing.T) {
 	}
 }
 
-func TestAStoreThatCannotJoinSaysSoFirst(t *testing.T) {
+func TestStoreThatCannotJoinTransactionFailsBeforeWriting(t *testing.T) {
 	refuses := func(t *testing.T, s store.Store) {
 		eng, err := engine.Open(t.Context(), engine.Config{
 			Store:     s,
@@ -396,7 +396,7 @@ func (s shop) checkRowsMatchTransitions() (transitions int) {
 	return transitions
 }
 
-func TestACutConnectionKeepsRowAndMoveTogether(t *testing.T) {
+func TestCutConnectionKeepsApplicationRowAndTransitionAtomic(t *testing.T) {
 	for driver, commit := range map[string]string{"postgres": "COMMIT\x00", "pgx": "commit\x00"} {
 		t.Run(driver, func(t *testing.T) {
 			proxy, err := pgtest.NewProxy(newDatabase(t, driver))
@@ -424,7 +424,7 @@ func TestACutConnectionKeepsRowAndMoveTogether(t *testing.T) {
 
 const envShop = "MOTCUA_TEST_SHOP" // the driver and the address, for the process that is killed
 
-func TestKillKeepsRowAndMoveTogether(t *testing.T) {
+func TestKillKeepsApplicationRowAndTransitionAtomic(t *testing.T) {
 	if driver, address, isVictim := strings.Cut(os.Getenv(envShop), " "); isVictim {
 		s := openShop(t, driver, address, false)
 		for range 3 {
@@ -444,7 +444,7 @@ func TestKillKeepsRowAndMoveTogether(t *testing.T) {
 			address := newDatabase(t, driver)
 			s, acknowledged := openShop(t, driver, address, false), 0
 			for round := range rounds {
-				victim := exec.Command(os.Args[0], "-test.run=^TestKillKeepsRowAndMoveTogether$")
+				victim := exec.Command(os.Args[0], "-test.run=^TestKillKeepsApplicationRowAndTransitionAtomic$")
 				victim.Env = append(os.Environ(), envShop+"="+driver+" "+address)
 				out, err := victim.StdoutPipe()
 				s.must(cmp.Or(err, victim.Start()))

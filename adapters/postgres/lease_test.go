@@ -43,7 +43,7 @@ func TestAMixedBatchDoesNotWaitForALockedDistrict(t *testing.T) {
 }
 
 // Polling for a lease that another node holds does not wait for the district's row lock.
-func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
+func TestPollingLeaseDoesNotWaitForDistrictLock(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
 	if _, err := s.Lease(ctx, "d1", uuid.New(), time.Minute); err != nil {
@@ -58,7 +58,7 @@ func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 }
 
 // Due returns just the id of an unreadable row, so that it does not block the others.
-func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
+func TestDueReturnsIDOfUnreadableRowWithoutBlockingOthers(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
 	ids := []uuid.UUID{uuid.Must(uuid.NewV7()), uuid.Must(uuid.NewV7())}
@@ -78,7 +78,7 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 	}
 }
 
-func TestADamagedColumnFailsNeitherLoadNorDistricts(t *testing.T) {
+func TestLoadAndDistrictsTolerateDamagedColumn(t *testing.T) {
 	const zeroID = "'00000000-0000-0000-0000-000000000000'"
 	isReported := map[string]bool{
 		"cases set at = 'infinity'":          true,

@@ -88,9 +88,9 @@ func races(t *testing.T, address string) (failures []string) {
 	return nil
 }
 
-// TestRaceChecksCatchWrongShapes shows that the race checks can fail: every mutant fails one, and
+// TestRaceChecksCatchMutantsOfCommitFunction shows that the race checks can fail: every mutant fails one, and
 // the real function, run the same way, fails none.
-func TestRaceChecksCatchWrongShapes(t *testing.T) {
+func TestRaceChecksCatchMutantsOfCommitFunction(t *testing.T) {
 	own := address(fresh(t, false))
 	for _, statement := range []string{keyless, hasty} {
 		if err := pgtest.Exec(own, statement); err != nil {

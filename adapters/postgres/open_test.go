@@ -64,7 +64,7 @@ func try(c Config) error {
 	return err
 }
 
-func TestOpenSaysWhatIsThere(t *testing.T) {
+func TestOpenDistinguishesMissingForeignAndNewerDatabases(t *testing.T) {
 	bare := pgtest.Start(t)
 	if err := try(Config{URL: bare}); !errors.Is(err, store.ErrMissing) {
 		t.Errorf("no schema: %v, want missing", err)
@@ -147,7 +147,7 @@ func TestSeveralNodesMayOpenAnEmptyDatabaseAtOnce(t *testing.T) {
 	wg.Wait()
 }
 
-func TestAnOwnerMigratesAndWorksAsTheApplication(t *testing.T) {
+func TestOwnerMigratesThenRunsAsApplicationRole(t *testing.T) {
 	bare := pgtest.Start(t)
 	u, _ := url.Parse(bare)
 	owner := login(t, bare, "createrole", "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to $", "grant motcua_app to $ with admin option")
@@ -184,7 +184,7 @@ func TestAnOwnerWhoMayNotCreateRolesIsToldWhatToAskFor(t *testing.T) {
 	}
 }
 
-func TestTheApplicationNeedsNoOwner(t *testing.T) {
+func TestApplicationRoleWorksWithoutOwnerPrivileges(t *testing.T) {
 	owned := address(fresh(t, false))
 	member := login(t, owned, "in role motcua_app")
 	s := connectTo(t, member, false)
@@ -217,7 +217,7 @@ func TestTheApplicationNeedsNoOwner(t *testing.T) {
 }
 
 // Every setting that is refused is named, with its value and the one wanted.
-func TestUnfitServersAreRefused(t *testing.T) {
+func TestOpenRefusesServerWithUnsafeSettings(t *testing.T) {
 	own := address(fresh(t, false))
 	u, _ := url.Parse(own)
 	database := "alter database " + strings.TrimPrefix(u.Path, "/") + " "
@@ -272,7 +272,7 @@ func refusal(t *testing.T, c Config, name, value string) {
 }
 
 // Each rule is broken alone.
-func TestEveryRuleRefuses(t *testing.T) {
+func TestEachServerSettingRuleRefusesItsViolation(t *testing.T) {
 	now := time.Now()
 	good := func() facts {
 		f := facts{"synchronous_standby_names": "", "server_version_num": "150020", "synchronous_commit of a role": "on"}
@@ -353,7 +353,7 @@ func TestAVirtualClockNeedsANewDatabase(t *testing.T) {
 	}
 }
 
-func TestAddressesAreCompleted(t *testing.T) {
+func TestCompleteURLAddsSafeConnectionDefaults(t *testing.T) {
 	for in, want := range map[string]string{
 		"postgres://u@127.0.0.1/d":                       "sslmode=disable",
 		"postgres://u@localhost/d":                       "sslmode=disable",
@@ -387,7 +387,7 @@ func TestAServerOutsideTheHostOfTheURLNeedsTLS(t *testing.T) {
 }
 
 // Open returns when its context ends, even if the network drops everything.
-func TestOpenEndsWithItsContext(t *testing.T) {
+func TestOpenReturnsWhenContextEnds(t *testing.T) {
 	p, err := pgtest.NewProxy(pgtest.Start(t))
 	if err != nil {
 		t.Fatal(err)
@@ -443,7 +443,7 @@ func TestAURLMayHaveSeveralHosts(t *testing.T) {
 	}
 }
 
-func TestWhatCountsAsGoingBackInTime(t *testing.T) {
+func TestRewindDistinguishesRestoreFromRestartAndFailover(t *testing.T) {
 	at := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 	before, after := at.Add(-time.Hour), at.Add(time.Hour)
 	for name, c := range map[string]struct {

@@ -48,7 +48,7 @@ func noise(n int) string {
 
 // A change that passes Check but is rejected by the server fails alone, because the batch is
 // repeated one change at a time.
-func TestAChangeTheServerRefusesHarmsNoNeighbour(t *testing.T) { checkPoison(t, fresh(t, false)) }
+func TestRejectedChangeDoesNotFailRestOfBatch(t *testing.T) { checkPoison(t, fresh(t, false)) }
 
 func checkPoison(t *testing.T, s *Store) {
 	enrol(t, s, "d1", "d2")

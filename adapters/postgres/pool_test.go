@@ -62,7 +62,7 @@ func useAndClose(t *testing.T, pool *sql.DB) {
 
 const sqlSession = `select concat_ws(' ', current_user = session_user, current_setting('statement_timeout'), current_setting('TimeZone'))`
 
-func TestAProgramGetsItsPoolBackAsItWas(t *testing.T) {
+func TestBorrowedSQLPoolIsReturnedUnchanged(t *testing.T) {
 	address := address(fresh(t, false))
 	if _, err := Open(ctx, Config{DB: ownPool(t, "postgres", address, 3), Mode: Create}); !errors.Is(err, store.ErrInvalid) {
 		t.Errorf("a pool that would deadlock: %v", err)
@@ -76,7 +76,7 @@ func TestAProgramGetsItsPoolBackAsItWas(t *testing.T) {
 }
 
 // A pgxpool keeps the sessions that package sql closes, and hides its limit.
-func TestAProgramGetsItsPgxpoolBackAsItWas(t *testing.T) {
+func TestBorrowedPgxpoolIsReturnedUnchanged(t *testing.T) {
 	config, err := pgxpool.ParseConfig(pgtest.Start(t) + "&pool_max_conns=4")
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +104,7 @@ func TestAProgramGetsItsPgxpoolBackAsItWas(t *testing.T) {
 	}
 }
 
-func TestAPgxpoolThatIsTooSmallHoldsNoCommitForLong(t *testing.T) {
+func TestUndersizedPgxpoolDoesNotBlockCommitsForLong(t *testing.T) {
 	t.Parallel()
 	pool, err := pgxpool.New(ctx, pgtest.Start(t)+"&pool_max_conns=4")
 	if err != nil {
@@ -131,7 +131,7 @@ func TestAPgxpoolThatIsTooSmallHoldsNoCommitForLong(t *testing.T) {
 	}
 }
 
-func TestAProgramIsWarnedIfItsTablesWouldLandInOurSchema(t *testing.T) {
+func TestWarnsIfApplicationTablesWouldBeCreatedInEngineSchema(t *testing.T) {
 	address := address(fresh(t, false))
 	var log strings.Builder
 	defer slog.SetDefault(slog.Default())
@@ -146,7 +146,7 @@ func TestAProgramIsWarnedIfItsTablesWouldLandInOurSchema(t *testing.T) {
 }
 
 // The whole suite takes some seconds for each driver, so it runs only with the crash tests.
-func TestStoreInAProgramsPoolWithCrashTests(t *testing.T) {
+func TestStoreInBorrowedPoolPassesSuiteDuringCrashTests(t *testing.T) {
 	if os.Getenv("MOTCUA_CRASH_ROUNDS") == "" {
 		t.Skip("runs with ./test.sh crash")
 	}
@@ -166,7 +166,7 @@ func TestStoreInAProgramsPoolWithCrashTests(t *testing.T) {
 	}
 }
 
-func TestAProgramsFunctionHasOnlyTheProgramsRights(t *testing.T) {
+func TestApplicationCallbackRunsWithOnlyItsOwnPrivileges(t *testing.T) {
 	owner := fresh(t, false)
 	enrol(t, owner, "d1")
 	address := login(t, address(owner), "in role motcua_app", `create table public.payment (tenant text); grant all on public.payment to $;
@@ -192,7 +192,7 @@ func TestAProgramsFunctionHasOnlyTheProgramsRights(t *testing.T) {
 	}
 }
 
-func TestABusyDistrictIsNoLostConnection(t *testing.T) {
+func TestBusyDistrictIsNotReportedAsLostConnection(t *testing.T) {
 	if isLost(fmt.Errorf("%w: lock timeout", errOneDistrictBusy)) {
 		t.Error("the idle connections would be closed")
 	}

@@ -83,7 +83,7 @@ func TestStore(t *testing.T) {
 
 // Without Citus, this is the nearest to what the store does there: a call for each district, and
 // never the shortcut of batch_v4.
-func TestStoreByDistrict(t *testing.T) {
+func TestStorePassesConformanceSuiteWithOneCallPerDistrict(t *testing.T) {
 	runSuite(t, address(fresh(t, false)), byDistrict)
 }
 

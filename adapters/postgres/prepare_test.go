@@ -44,7 +44,7 @@ func driverConn(t *testing.T, s *Store) (c *preparingConn) {
 	return c
 }
 
-func TestOnlyADirectConnectionPreparesWhatItSendsOften(t *testing.T) {
+func TestFrequentStatementsArePreparedOnlyOnDirectConnections(t *testing.T) {
 	first := fresh(t, false)
 	if err := first.PutItems(ctx, "d1", []store.Item{{Kind: "kind", Name: "name", Value: []byte("\x00\\x")}}); err != nil {
 		t.Fatal(err)

@@ -25,10 +25,10 @@ func startProxy(t *testing.T, address string) *pgtest.Proxy {
 	return p
 }
 
-// TestACutConnectionExecutesOnce cuts connections after the statement was sent. The caller must get
+// TestStatementExecutesOnceWhenConnectionIsCut cuts connections after the statement was sent. The caller must get
 // an unknown outcome, never the success of a second execution, and resending must reveal what
 // happened.
-func TestACutConnectionExecutesOnce(t *testing.T) {
+func TestStatementExecutesOnceWhenConnectionIsCut(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
 	p := startProxy(t, address(direct))
@@ -71,9 +71,9 @@ func TestACutConnectionExecutesOnce(t *testing.T) {
 	}
 }
 
-// TestTheDriverAloneExecutesTwice shows why the connector exists. If it fails, lib/pq has changed:
+// TestBareDriverExecutesStatementTwiceWhenConnectionIsCut shows why the connector exists. If it fails, lib/pq has changed:
 // review the new behaviour before upgrading.
-func TestTheDriverAloneExecutesTwice(t *testing.T) {
+func TestBareDriverExecutesStatementTwiceWhenConnectionIsCut(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
 	p := startProxy(t, address(direct))
@@ -93,9 +93,9 @@ func TestTheDriverAloneExecutesTwice(t *testing.T) {
 	})
 }
 
-// TestACutDuringCommitIsFoundOut cuts the one explicit transaction there is,
+// TestOutcomeIsRecoverableAfterConnectionCutDuringCommit cuts the one explicit transaction there is,
 // that of a batch done one by one, in its COMMIT.
-func TestACutDuringCommitIsFoundOut(t *testing.T) {
+func TestOutcomeIsRecoverableAfterConnectionCutDuringCommit(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
 	p := startProxy(t, address(direct))
@@ -129,7 +129,7 @@ func TestACutDuringCommitIsFoundOut(t *testing.T) {
 }
 
 // A network that swallows packets is not waited for beyond the bound.
-func TestAnUnresponsiveNetworkIsNotWaitedFor(t *testing.T) {
+func TestCallsTimeOutOnUnresponsiveNetwork(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
 	p := startProxy(t, address(direct))

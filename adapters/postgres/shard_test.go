@@ -53,7 +53,7 @@ func unconfined(text, key string) string {
 // does among the assignments of an update.
 var refusedByCitus = regexp.MustCompile(`\bctid\b|force_generic_plan|with recursive|unnest\([^;]*join lateral|\bupdate \w+ \w+ set [^;]*\w\[[^;]* where `)
 
-func TestEveryStatementAsksOneShard(t *testing.T) {
+func TestEveryStatementQueriesOneShard(t *testing.T) {
 	all := statements(t)
 	for name, s := range all {
 		use := unconfined(s, "$1")
@@ -115,7 +115,7 @@ func TestEveryFunctionWritesOneShard(t *testing.T) {
 }
 
 // Each of these broke on a real cluster.
-func TestTheRulesKnowWhatBreaksOnCitus(t *testing.T) {
+func TestShardRulesRejectSQLThatFailsOnCitus(t *testing.T) {
 	for _, s := range []string{
 		"select seq from motcua.cases where district_id = any ($1)",
 		"select seq from motcua.private p where district_id = $1 and exists (select from motcua.journal j where j.district_id = p.district_id)",

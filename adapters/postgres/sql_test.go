@@ -55,7 +55,7 @@ func migrated(t *testing.T) string {
 }
 
 // SQL stores and compares; it counts no day. And it names its columns.
-func TestNoStatementKnowsTheCalendar(t *testing.T) {
+func TestSQLHasNoDateArithmeticOrWildcardColumns(t *testing.T) {
 	all := statements(t)
 	all["the migrations"] = migrated(t)
 	delete(all, "sqlFacts") // the clock of the server, as a number
@@ -80,7 +80,7 @@ func TestNoStatementKnowsTheCalendar(t *testing.T) {
 	}
 }
 
-func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
+func TestEveryStatementIsUsedAndDeclaredInSQLFile(t *testing.T) {
 	own, err := filepath.Glob("*.go")
 	shared, sharedErr := filepath.Glob("../internal/sqlstore/*.go")
 	if err := errors.Join(err, sharedErr); err != nil {
@@ -331,7 +331,7 @@ func TestTheCommitNeedsReadCommitted(t *testing.T) {
 	}
 }
 
-func TestTheSchemaKeepsItsRules(t *testing.T) {
+func TestSchemaFollowsIndexAndSecurityRules(t *testing.T) {
 	s := fresh(t, false)
 	var indexes []struct{ Table, Index, First string }
 	if err := s.db.Select(&indexes, `select t.relname as table, i.relname as index, a.attname as first

@@ -25,7 +25,7 @@ func newFixtureOfThreeWards(t *testing.T) *fixture {
 	return f
 }
 
-func TestACitizenFollowsTwoTransfersOnAPhone(t *testing.T) {
+func TestCitizenTracksTwiceTransferredCaseOnPhoneScreen(t *testing.T) {
 	const (
 		second, third = "xa-b-261117-0001", "xa-c-261118-0001"
 		reason        = "Chủ nhà đang bị hàng xóm khiếu nại."

@@ -9,7 +9,7 @@ import (
 )
 
 // The applicant reads what to bring, why, by when and whom to call, and later that the date has changed.
-func TestTheCasePageSaysWhatToDo(t *testing.T) {
+func TestCasePageTellsApplicantWhatToBringAndByWhen(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	minh := f.visit("")
@@ -32,7 +32,7 @@ func TestTheCasePageSaysWhatToDo(t *testing.T) {
 	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is overdue").expectNone("is being processed")
 }
 
-func TestALateCaseWithoutADueDateShowsItsFirstPromise(t *testing.T) {
+func TestLateCaseWithoutDueDateShowsOriginalDueDate(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "stops: [collect,", "stops: [sign, collect,", 1)})
 	receipt := f.receive("Đỗ Minh")
@@ -58,7 +58,7 @@ func TestAnApologyReachesTheApplicant(t *testing.T) {
 	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026").expectNone("26/11")
 }
 
-func TestAFeeIsAnAskWithoutAForm(t *testing.T) {
+func TestFeeRequestIsShownWithoutForm(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.transition(receipt.Number, "an", "charge", input{"fee_due": 75000})
@@ -101,7 +101,7 @@ func TestAnOutdatedNoticeIsOnlyListed(t *testing.T) {
 	f.visit("").scan(receipt).expect(http.StatusOK, "Tính lệ phí", "Ông, bà không cần làm gì lúc này.")
 }
 
-func TestAnEarlierReceiptIsMarked(t *testing.T) {
+func TestSupersededReceiptIsMarkedAsReplaced(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "desk], to: sign", "desk], issues: receipt, to: sign", 1)})
 	receipt := f.receive("Đỗ Minh")
@@ -112,7 +112,7 @@ func TestAnEarlierReceiptIsMarked(t *testing.T) {
 	f.visit("").scan(receipt).expect(http.StatusOK, "Đã được thay")
 }
 
-func TestTheResultIsDownloaded(t *testing.T) {
+func TestApplicantCanDownloadResult(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	const result = pdf + "<script>the permit</script>"
@@ -131,7 +131,7 @@ func TestTheResultIsDownloaded(t *testing.T) {
 	f.expectState(receipt.Number, "collect")
 }
 
-func TestARefusalHasItsReason(t *testing.T) {
+func TestRefusedCaseShowsReason(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.transition(receipt.Number, "an", "refuse", input{"reason": "Nhà nằm trong hành lang đê."})
@@ -141,7 +141,7 @@ func TestARefusalHasItsReason(t *testing.T) {
 // confidential makes permit a confidential procedure, which only the desk opens.
 var confidential = strings.NewReplacer("\nroles:", "\nconfidential: true\nroles:", "by: [applicant, desk], needs: [owner", "by: desk, needs: [owner")
 
-func TestARefusalThatAwaitsCollectionIsNoGoodNews(t *testing.T) {
+func TestRefusalAwaitingCollectionIsNotShownAsSuccess(t *testing.T) {
 	collected := strings.NewReplacer(
 		"issues: refusal, to: refused", "issues: refusal, to: tell",
 		"stops: [collect, refused]", "stops: [collect, tell]",
@@ -169,7 +169,7 @@ func TestARefusalThatAwaitsCollectionIsNoGoodNews(t *testing.T) {
 	}
 }
 
-func TestOnlyALoginWithdraws(t *testing.T) {
+func TestWithdrawalRequiresSignedInApplicant(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	own := hoa.apply().expectNone("Muốn rút hồ sơ")
@@ -185,7 +185,7 @@ func TestOnlyALoginWithdraws(t *testing.T) {
 	f.expectState(own.number(), "withdrawn")
 }
 
-func TestTheDeskHasItsCounterHours(t *testing.T) {
+func TestCasePageShowsCounterHours(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.visit("").scan(receipt).expectNone("thứ bảy")
@@ -195,7 +195,7 @@ func TestTheDeskHasItsCounterHours(t *testing.T) {
 }
 
 // A receipt may be seen by others, so the page of a confidential case has no officer's words.
-func TestAConfidentialCaseHasNoReasonAndNoPaper(t *testing.T) {
+func TestConfidentialCasePageHidesReasonsAndDocuments(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": confidential.Replace(permit)})
 	receipt := f.receive("Đỗ Minh")
@@ -208,7 +208,7 @@ func TestAConfidentialCaseHasNoReasonAndNoPaper(t *testing.T) {
 }
 
 // A request to void changes nothing for the applicant. A void is no refusal, and its reason stays inside.
-func TestAVoidedCase(t *testing.T) {
+func TestVoidedCaseIsNotShownAsRefusedAndHidesReason(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.transition(receipt.Number, "binh", engine.Void, input{"reason": "Bấm hai lần"})
@@ -276,7 +276,7 @@ func newFixtureWithTwoAsks(t *testing.T) (f *fixture, number string) {
 	return f, number
 }
 
-func TestEachChildGetsItsAnswer(t *testing.T) {
+func TestSupplementGoesOnlyToChildCaseThatRequestedIt(t *testing.T) {
 	f, number := newFixtureWithTwoAsks(t)
 	minh := f.visit("")
 	both := minh.scan(f.receiptOf(number)).expect(http.StatusOK, "tầng một", "tầng hai", "Sơ đồ lối thoát nạn", "hết thứ tư 16/12")

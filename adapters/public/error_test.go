@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/auth/signin"
 )
 
-func TestAVisitorWhoHangsUpIsNoFailure(t *testing.T) {
+func TestClientDisconnectIsNotReportedAsFailure(t *testing.T) {
 	f := newFixture(t)
 	var logged strings.Builder
 	log := slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))

@@ -65,7 +65,7 @@ func (f *fixture) expectFile(number, ref, want string) {
 	}
 }
 
-func TestAnApplicationIsRefusedMendedCheckedAndSent(t *testing.T) {
+func TestInvalidApplicationCanBeCorrectedReviewedAndSubmitted(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	form := hoa.open(permitOffer+"/apply").expect(http.StatusOK, "Kể cả tầng trệt.", "Diện tích sàn (không bắt buộc)")
@@ -92,7 +92,7 @@ func TestAnApplicationIsRefusedMendedCheckedAndSent(t *testing.T) {
 	hoa.open("/public/cases").expect(http.StatusOK, number, "Cấp giấy phép sửa chữa nhà")
 }
 
-func TestAnApplicationIsFiledOnce(t *testing.T) {
+func TestResubmittedApplicationIsFiledOnce(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	checking := hoa.checkApplication()
@@ -105,7 +105,7 @@ func TestAnApplicationIsFiledOnce(t *testing.T) {
 	f.expectCases(1)
 }
 
-func TestTheEleventhApplicationOfADayKeepsItsAnswers(t *testing.T) {
+func TestApplicationOverDailyLimitKeepsFormInput(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	for range 10 { // checking the answers is no filing
@@ -148,7 +148,7 @@ func TestNoMoreFilesAreStoredThanADocumentCanHave(t *testing.T) {
 	got.expect(http.StatusUnprocessableEntity, "60 tệp", "Bỏ đơn.pdf").expectNone("thừa.pdf")
 }
 
-func TestAnUnusableFileLosesNothingElse(t *testing.T) {
+func TestRejectedFileKeepsRestOfFormInput(t *testing.T) {
 	hoa := newFixture(t).visit("hoa")
 	drawing := file{"file.drawing", "bản vẽ.pdf", pdf}
 	for content, why := range map[string]string{
@@ -178,7 +178,7 @@ func (e *endless) Read(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestLittleOfAHugeFormIsRead(t *testing.T) {
+func TestOversizedFormIsNotReadInFull(t *testing.T) {
 	f := newFixture(t)
 	const start = "--b\r\nContent-Disposition: form-data; name=\""
 	for _, c := range []struct {
@@ -211,7 +211,7 @@ func TestAnotherSiteCannotSendAForm(t *testing.T) {
 	f.expectCases(0)
 }
 
-func TestThePagesAreNotServedWithoutTheirProtection(t *testing.T) {
+func TestPagesFailUnlessMountedThroughHTTPAPI(t *testing.T) {
 	f := newFixture(t)
 	access, err := signin.New(f.Engine, signin.Config{})
 	f.check(err)

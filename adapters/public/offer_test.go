@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestTheOffersOfAWard(t *testing.T) {
+func TestWardPageListsProceduresWithLimitsFeesAndDocuments(t *testing.T) {
 	anybody := newFixture(t).visit("")
 	home := anybody.open("/public")
 	home.expect(http.StatusOK, "Phường An Hòa", "Cấp giấy phép sửa chữa nhà", "5 ngày làm việc", "75.000 đồng", "Đơn đề nghị; Bản vẽ")
@@ -42,7 +42,7 @@ func TestOneOfManyWardsIsFoundWithoutAccents(t *testing.T) {
 	anybody.open(district+"?q=khai+sinh").expect(http.StatusOK, "Không tìm thấy").expectNone("Cấp giấy phép")
 }
 
-func TestApplyingNeedsTheWardAndAProvider(t *testing.T) {
+func TestApplyingOnlineRequiresWardOptInAndIdentityProvider(t *testing.T) {
 	for name, switchOff := range map[string]func(*fixture){
 		"ward":     func(f *fixture) { f.load(strings.Replace(ward, "apply_online: true\n", "", 1), nil) },
 		"provider": func(f *fixture) { f.serve(nil) },
@@ -78,7 +78,7 @@ func TestNobodyAppliesAnonymously(t *testing.T) {
 	anybody.open("/public?sign-in=failed").expect(http.StatusOK, "Chưa đăng nhập được")
 }
 
-func TestWhatDoesNotExistGetsAKindPage(t *testing.T) {
+func TestUnknownAddressGetsHelpfulNotFoundPage(t *testing.T) {
 	anybody := newFixture(t).visit("")
 	for _, address := range []string{"/public/x", "/public/districts/x", "/public/districts/xa-a/offers/x"} {
 		anybody.open(address).expect(http.StatusNotFound, "Không tìm thấy trang này", "Tất cả dịch vụ").expectNone("permit")

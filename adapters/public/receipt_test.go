@@ -47,7 +47,7 @@ func TestTheLinkInANotificationAsksForTheCode(t *testing.T) {
 	minh.press(form, "Xem hồ sơ").expect(http.StatusOK, "Cấp giấy phép")
 }
 
-func TestGuessesAreLimited(t *testing.T) {
+func TestReceiptCodeGuessesAreRateLimited(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	guesser := f.visit("")
@@ -71,7 +71,7 @@ func TestGuessesAreLimited(t *testing.T) {
 }
 
 // The number is taken as the slip prints it and as people type it, and no spelling wins further guesses.
-func TestTheNumberInAnySpelling(t *testing.T) {
+func TestLookupAcceptsAnySpellingOfCaseNumberWithoutExtraGuesses(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	tries := 0
@@ -116,7 +116,7 @@ func TestTheNumberInAnySpelling(t *testing.T) {
 	try(receipt.Number, receipt.Code).expect(http.StatusOK)
 }
 
-func TestAnotherSiteCannotReplaceTheReceipt(t *testing.T) {
+func TestCrossSiteRequestCannotReplaceReceiptCookie(t *testing.T) {
 	f := newFixture(t)
 	own, planted := f.receive("Đỗ Minh"), f.receive("Lê Hà")
 	minh := f.visit("")
@@ -132,7 +132,7 @@ func TestAnotherSiteCannotReplaceTheReceipt(t *testing.T) {
 	minh.press(asked, "Xem hồ sơ").expect(http.StatusOK, planted.Number, "Cấp giấy phép")
 }
 
-func TestAStrangerGetsNothingOfACase(t *testing.T) {
+func TestStrangerCannotAccessCase(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	number := hoa.apply().number()

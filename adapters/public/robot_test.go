@@ -43,7 +43,7 @@ func newCatalogueFixture(t *testing.T) *fixture {
 
 // A robot that knows no procedure takes every offer to its result with nothing but the pages' links and forms: with a
 // login, if the offer is online, and with a receipt from the desk.
-func TestARobotTakesEveryOfferToItsResult(t *testing.T) {
+func TestEveryOfferedProcedureReachesResultThroughPublicPages(t *testing.T) {
 	f := newCatalogueFixture(t)
 	offers := f.visit("").open("/public").links("/offers/")
 	if len(offers) < 21 {

@@ -77,7 +77,7 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	}
 }
 
-func TestTheSummarySaysWhyItsSampleExceedsItsTable(t *testing.T) {
+func TestAuditSummaryExplainsWhySampleExceedsTable(t *testing.T) {
 	promises := map[casefile.OriginalDueStatus]int64{casefile.OriginalDueUnconfirmed: 18}
 	audit := auditview.Audit{
 		Figures:  []auditview.AuditFigures{{District: "ward", OriginalDues: promises}},

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/adapters/render"
 )
 
-func TestNoCellIsAFormula(t *testing.T) {
+func TestCSVCellsAreNeverFormulas(t *testing.T) {
 	for cell, want := range map[string]string{
 		"=HYPERLINK(1) (Office)": "'=HYPERLINK(1) (Office)",
 		"+1+1":                   "'+1+1",

@@ -9,7 +9,7 @@ import (
 )
 
 // Vietnamese letters take one column, whether composed or decomposed.
-func TestTablesLineUp(t *testing.T) {
+func TestTableColumnsAlignWithVietnameseLetters(t *testing.T) {
 	p := NewPrinter(i18n.VI)
 	p.Table("  ", 1, []string{"", "hồ sơ"}, []string{"Ủy ban", "3"}, []string{norm.NFD.String("Ủy ban"), "12"})
 	want := "          hồ sơ\n  Ủy ban      3\n  " + norm.NFD.String("Ủy ban") + "     12\n"
@@ -19,7 +19,7 @@ func TestTablesLineUp(t *testing.T) {
 }
 
 // User input cannot clear the screen or reverse the direction of text.
-func TestTextDrivesNoTerminal(t *testing.T) {
+func TestUserTextCannotInjectTerminalControlCodes(t *testing.T) {
 	var p Printer
 	p.Line("%s", "ok\x1b[2J\a\r\n\tnhé \u202egnp.\u009b")
 	p.Table("", 1, []string{"\x1b[31mred", "1"}, []string{"blue", "2"})
@@ -28,7 +28,7 @@ func TestTextDrivesNoTerminal(t *testing.T) {
 	}
 }
 
-func TestTruncate(t *testing.T) {
+func TestTruncateShortensTextWithEllipsis(t *testing.T) {
 	for in, want := range map[string]string{
 		"Ủy ban":           "Ủy ban",
 		"Ủy ban nhân dân":  "Ủy ban nh…",

@@ -23,7 +23,7 @@ func compile(name string, text []byte) (view.Procedure, bool) {
 }
 
 // After any edit of a file, the diff reports a difference if and only if the hashes differ.
-func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
+func TestDiffReportsChangeIfAndOnlyIfHashesDiffer(t *testing.T) {
 	all := map[string]view.Procedure{}
 	for _, name := range procedures.Names() {
 		text, _ := procedures.Load(name)
@@ -70,7 +70,7 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 	}
 }
 
-func TestAnotherTitleOfAnOfficeIsTold(t *testing.T) {
+func TestDiffReportsChangedOfficeTitle(t *testing.T) {
 	text, _ := procedures.Load("record-answer")
 	before, _ := compile("p", text)
 	after, _ := compile("p", []byte(strings.Replace(string(text), "| Commune police", "| Provincial police", 1)))
@@ -85,7 +85,7 @@ func TestAnotherTitleOfAnOfficeIsTold(t *testing.T) {
 	}
 }
 
-func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
+func TestDiffReportsChangedLevelAndDecision(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlevel: commune\nlegal: {basis: [Luật], decision: 12/QĐ-UBND}\n" +
 		"follows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Examine, decides: true}}\n"
 	before, _ := compile("p", []byte(file))
@@ -96,7 +96,7 @@ func TestAnotherLevelAndDecisionAreTold(t *testing.T) {
 	}
 }
 
-func TestEveryKeyOfAFormIsTold(t *testing.T) {
+func TestDiffReportsEveryChangedFormKey(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\n" +
 		"documents: {plan: {title: Plan}}\ndata: {plot: {type: string, title: Plot}}\n" +
 		"within: 3 ngày\nsteps: {a: {owner: officer, duty: Examine, decides: true}}\n"
@@ -119,7 +119,7 @@ func TestEveryKeyOfAFormIsTold(t *testing.T) {
 	}
 }
 
-func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
+func TestDiffReportsChangedOwnerDespiteSameWording(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét, decides: true}}\n"
 	before, _ := compile("p", []byte(file))
@@ -130,7 +130,7 @@ func TestACorrectedOwnerIsToldFromItsWording(t *testing.T) {
 	}
 }
 
-func TestAnotherDecidingStepIsTheFirstDifference(t *testing.T) {
+func TestDiffListsChangedDecidingStepFirst(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {a: {owner: officer, duty: Examine}, b: {owner: signer, duty: Submit}, c: {owner: officer@tinh, duty: Approve}}\n"
 	decidedBy := func(duty string) []byte { return []byte(strings.Replace(file, duty, duty+", decides: true", 1)) }
@@ -147,7 +147,7 @@ func TestAnotherDecidingStepIsTheFirstDifference(t *testing.T) {
 	}
 }
 
-func TestAnOpinionIsToldInWords(t *testing.T) {
+func TestDiffDescribesOpinionInWords(t *testing.T) {
 	text, _ := procedures.Load("house-construction-permit")
 	before, _ := compile("permit", text)
 	after, _ := compile("permit", []byte(strings.Replace(string(text), "fire_police, within: 12 days, silence: agrees", "fire_police, within: 9 days", 1)))
@@ -162,7 +162,7 @@ func TestAnOpinionIsToldInWords(t *testing.T) {
 	}
 }
 
-func TestOnlyWholeItemsAreLeftOutOfADifference(t *testing.T) {
+func TestDiffElidesOnlyWholeItems(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nfee: Free; copies cost 5\n" +
 		"legal: {basis: [Law A, Law B; article 1]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {a: {owner: officer, duty: Examine, decides: true}}\n"
@@ -182,7 +182,7 @@ func TestOnlyWholeItemsAreLeftOutOfADifference(t *testing.T) {
 	}
 }
 
-func TestOnlyTheChangedLimitOfAnAllowanceIsTold(t *testing.T) {
+func TestDiffReportsOnlyChangedLimitOfTimeBudget(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\n" +
 		"data: {floors: {type: integer, title: Floors}}\nwithin: [{when: data.floors > 2, within: 9 days}, 5 days]\n" +
 		"steps: {a: {owner: officer, duty: Examine, decides: true}}\n"
@@ -199,7 +199,7 @@ func TestOnlyTheChangedLimitOfAnAllowanceIsTold(t *testing.T) {
 	}
 }
 
-func TestChangesAtAnotherOfficeAreTold(t *testing.T) {
+func TestDiffReportsChangesAtAnotherOffice(t *testing.T) {
 	const (
 		search = "      search: {duty: Search, within: 1 working day}\n"
 		sign   = "      sign: {duty: Sign, owner: head}\n"
@@ -235,7 +235,7 @@ func TestChangesAtAnotherOfficeAreTold(t *testing.T) {
 	}
 }
 
-func TestAnIssuedDocumentIsToldByItsTitle(t *testing.T) {
+func TestDiffNamesIssuedDocumentByTitle(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"documents: {revocation: Order to revoke}\n" +
 		"steps: {a: {owner: officer, duty: Revoke}, b: {owner: signer, duty: Sign, decides: true}}\n"
@@ -254,7 +254,7 @@ func TestAnIssuedDocumentIsToldByItsTitle(t *testing.T) {
 	}
 }
 
-func TestAFirstTitleOfAStepIsNoRenaming(t *testing.T) {
+func TestDiffDoesNotReportFirstStepTitleAsRename(t *testing.T) {
 	gained := render.Difference{
 		Change: render.DifferenceChanged, Path: "states.check.title", Of: "Checking", What: "title", Is: "Checking",
 	}

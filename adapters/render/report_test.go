@@ -13,7 +13,7 @@ import (
 )
 
 // A district's report shows a finding once it is ready. The unit's own report shows it at once.
-func TestWhatAReportTellsOfFindings(t *testing.T) {
+func TestFindingAppearsInUnitReportAtOnceAndDistrictReportWhenReady(t *testing.T) {
 	idle := func(message string, seconds float64, isReady bool) report.CaseFinding {
 		return report.CaseFinding{Ready: isReady, Finding: view.Finding{
 			Indicator: "idle", Family: finding.Delay, Title: "Idle", Severity: finding.Warning, Message: message, WorkingSeconds: seconds,
@@ -40,7 +40,7 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 	}
 }
 
-func TestTheReportOfAPastPeriodSaysUntilWhenItsHoursCount(t *testing.T) {
+func TestPastPeriodReportStatesCutOffForItsHours(t *testing.T) {
 	end := time.Date(2026, time.March, 31, 10, 0, 0, 0, time.UTC)
 	district := report.DistrictReport{
 		Indicators: new("x"), Zone: calendar.Vietnam.Zone(), To: end,
@@ -78,7 +78,7 @@ func TestAReportSaysHowItsOverdueCasesDifferFromTheOverviews(t *testing.T) {
 	}
 }
 
-func TestAWorkLogExplainsTwoTotalsOfExcessThatDiffer(t *testing.T) {
+func TestWorkLogExplainsDifferingOverrunTotals(t *testing.T) {
 	log := report.WorkLog{Period: "2026-11", OverrunSeconds: 5 * 3600}
 	log.Count = 1
 	log.Items = []report.CompletedWork{{Overrun: 2 * 3600, Zone: calendar.Vietnam.Zone()}}

@@ -7,7 +7,7 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-func TestChoicesFitExcelsLimitAndAreNoFormula(t *testing.T) {
+func TestDropDownChoicesFitExcelLimitAndAreNotFormulas(t *testing.T) {
 	long := strings.Repeat("ế", 200)
 	choices := []string{"=1+1", long, strings.Repeat("😀", 30), "c"} // Excel counts an emoji as two characters
 	sheet := TextSheet{Name: "a", Columns: []TextColumn{{Width: 10, Choices: choices}}}
@@ -22,7 +22,7 @@ func TestChoicesFitExcelsLimitAndAreNoFormula(t *testing.T) {
 	}
 }
 
-func TestLongTextTakesTheEmptyCellsItNeeds(t *testing.T) {
+func TestLongTextSpansAdjacentEmptyCells(t *testing.T) {
 	sheet := TextSheet{Name: "a", Columns: []TextColumn{{Width: 10}, {Width: 10}, {Width: 10}, {Width: 10}, {Width: 10, StopsSpans: true}}}
 	short, long := strings.Repeat("a", 15), strings.Repeat("a", 100)
 	for name, c := range map[string]struct {

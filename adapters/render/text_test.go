@@ -15,7 +15,7 @@ import (
 )
 
 // The compiler does not check that a type switch covers a constraint, so this test does.
-func TestTextOfHasACaseForEveryResponse(t *testing.T) {
+func TestTextOfHandlesEveryResponseType(t *testing.T) {
 	file, err := parser.ParseFile(token.NewFileSet(), "text.go", nil, parser.SkipObjectResolution)
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ type greeting struct{}
 
 func (*greeting) Text(lang i18n.Lang) string { return i18n.Text{VI: "chào", EN: "hello"}.In(lang) }
 
-func TestTextOf(t *testing.T) {
+func TestTextOfRendersSupportedValuesAndRejectsOthers(t *testing.T) {
 	receipt := view.ReceiptCode{Number: "0001", Code: "ABCDEFGH"}
 	for _, c := range []struct {
 		value any

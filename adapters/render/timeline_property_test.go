@@ -69,7 +69,7 @@ func anyTimeline(t *rapid.T) *view.Timeline {
 	return th
 }
 
-func TestAnyTimelineIsADrawing(t *testing.T) {
+func TestRandomTimelineRendersAsValidSVG(t *testing.T) {
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestAnyTimelineIsADrawing(t *testing.T) {
 	})
 }
 
-func TestFaultsAreSeen(t *testing.T) {
+func TestSVGCheckerDetectsOverlapOverflowAndMalformedXML(t *testing.T) {
 	const open, words = `<svg viewBox="0 0 100 50">`, `<text class="name" x="%d" y="%d">abc</text>`
 	for want, svg := range map[string]string{
 		"":         open + fmt.Sprintf(words+words, 10, 20, 50, 20) + "</svg>",

@@ -147,14 +147,14 @@ func hardCases(cal *calendar.Calendar) map[string]*journey {
 	return map[string]*journey{"loop": loop(cal), "forty": forty, "nine": nine, "months": months, "parallel": parallel, "minutes": minutes}
 }
 
-func TestDraw(t *testing.T) {
+func TestTimelineSVGMatchesGoldenFiles(t *testing.T) {
 	for name, j := range hardCases(national(t)) {
 		golden(t, name, render.Timeline(&j.Timeline, j.cal, render.WideTimeline, i18n.VI))
 		golden(t, name+"-phone", render.Timeline(&j.Timeline, j.cal, render.PhoneTimeline, i18n.VI))
 	}
 }
 
-func TestFactsSayWhatIsDrawn(t *testing.T) {
+func TestTimelineFactsDescribeDrawingInText(t *testing.T) {
 	j := loop(national(t))
 	facts := render.TimelineFacts(&j.Timeline, j.cal, i18n.EN)
 	want := []string{
@@ -187,7 +187,7 @@ const labelDefects = `[...document.querySelectorAll("svg")].flatMap((svg) => {
 	});
 }).join("; ")`
 
-func TestLabelsStayApartInABrowser(t *testing.T) {
+func TestTimelineLabelsDoNotOverlapInBrowser(t *testing.T) {
 	b := browsertest.Start(t)
 	page := `<!doctype html><meta charset="utf-8"><style>` + render.TimelineStyle + `</style>`
 	for _, j := range hardCases(national(t)) {

@@ -26,7 +26,7 @@ func reopen(t *testing.T, fill func(*excelize.File) error) *excelize.File {
 	return book
 }
 
-func TestFiguresAreFormattedAndTextIsNoFormula(t *testing.T) {
+func TestWorkbookFormatsNumbersAndNeverTreatsTextAsFormula(t *testing.T) {
 	row := []any{"=1+1", 7, 0.5, calendar.Date(0), calendar.DateOf(2026, time.March, 2)}
 	figures := sheet{name: "a", rows: [][]any{{"heading"}, row}}
 	book := reopen(t, func(book *excelize.File) error { return addFigures(book, []sheet{figures}) })

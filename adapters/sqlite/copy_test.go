@@ -11,7 +11,7 @@ import (
 )
 
 // If writing fails, the previous copy stays and nothing else is left behind.
-func TestACopyIsThereWholeOrNotAtAll(t *testing.T) {
+func TestDatabaseCopyIsWrittenAtomically(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "copy.db")
 	monday, tuesday := time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), time.Date(2026, 3, 3, 9, 0, 0, 0, time.UTC)
 	broken := errors.New("broken off")

@@ -78,9 +78,9 @@ func crashChange(id uuid.UUID, n int64) store.Change {
 	return c
 }
 
-// TestCrash kills a busy process at a random moment. Every acknowledged change must be there
+// TestCrashKeepsEveryAcknowledgedChangeExactlyOnce kills a busy process at a random moment. Every acknowledged change must be there
 // exactly once, at the acknowledged position, and no change may be there in part.
-func TestCrash(t *testing.T) {
+func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 	testenv.NeedFull(t)
 	rounds := 20
 	if n, err := strconv.Atoi(os.Getenv("MOTCUA_CRASH_ROUNDS")); err == nil && n > 0 {

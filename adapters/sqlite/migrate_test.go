@@ -126,7 +126,7 @@ func TestAProgramMigratesItsOwnTablesWithGoose(t *testing.T) {
 	}
 }
 
-func TestAFileThatAProgramsMigrationHadLockedOpensAgain(t *testing.T) {
+func TestOldFileOpensAfterApplicationRanItsOwnMigration(t *testing.T) {
 	path := fileOf050(t)
 	own := fstest.MapFS{"20260601120000_fee.sql": {Data: []byte("-- +goose Up\ncreate table fee (pence integer);")}}
 	runGoose(t, path, own)

@@ -73,7 +73,7 @@ func TestAMissingFileIsNotCreated(t *testing.T) {
 	}
 }
 
-func TestAFileThatIsNotOursIsRefusedAndLeftAlone(t *testing.T) {
+func TestForeignFileIsRefusedAndLeftUnchanged(t *testing.T) {
 	dir := t.TempDir()
 	other := filepath.Join(dir, "other.db")
 	db, err := sql.Open("sqlite", other)
@@ -118,7 +118,7 @@ func TestAFileThatIsNotOursIsRefusedAndLeftAlone(t *testing.T) {
 	}
 }
 
-func TestADamagedFileIsCorrupt(t *testing.T) {
+func TestDamagedFileReturnsErrCorrupt(t *testing.T) {
 	s := create(t, false)
 	enrol(t, s)
 	id := uuid.New()
@@ -227,7 +227,7 @@ func withNextMigration(t *testing.T, comment string) sqlstore.Migrations {
 }
 
 // Backups are never migrated, so a later release must be able to read them as they are.
-func TestAReaderDoesWithoutAMigrationThatSaysSo(t *testing.T) {
+func TestReaderOpensFileWithoutOptionalMigration(t *testing.T) {
 	s := create(t, false)
 	for comment, want := range map[string]error{"-- Readers do not need this migration.\n": nil, "": store.ErrOlder} {
 		c := Config{Path: s.path, Mode: ReadOnly, migrations: withNextMigration(t, comment)}
@@ -237,7 +237,7 @@ func TestAReaderDoesWithoutAMigrationThatSaysSo(t *testing.T) {
 	}
 }
 
-func TestSeveralMayCreateOneFileAtOnce(t *testing.T) {
+func TestConcurrentOpenersCanCreateSameFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "shared.db")
 	var wg sync.WaitGroup
 	for i := range 6 {
@@ -310,7 +310,7 @@ func TestReadingWritesNoRow(t *testing.T) {
 	}
 }
 
-func TestAVirtualClockIsForADatabaseThatHasNotLived(t *testing.T) {
+func TestVirtualClockRequiresNewDatabase(t *testing.T) {
 	s := create(t, true)
 	s.Close()
 	again, err := Open(ctx, Config{Path: s.path})
@@ -338,7 +338,7 @@ func TestAVirtualClockIsForADatabaseThatHasNotLived(t *testing.T) {
 	}
 }
 
-func TestAPathIsAFileWhateverItsName(t *testing.T) {
+func TestAnyPathIsTreatedAsPlainFileName(t *testing.T) {
 	for _, name := range []string{"a?mode=ro.db", "hồ sơ #1 100%.db", "a&b=c.db", "file:x.db"} {
 		path := filepath.Join(t.TempDir(), name)
 		s, err := Open(ctx, Config{Path: path, Mode: Create})
@@ -353,7 +353,7 @@ func TestAPathIsAFileWhateverItsName(t *testing.T) {
 	}
 }
 
-func TestAWriterThatWaitsTooLongIsUnavailable(t *testing.T) {
+func TestWriteLockTimeoutReturnsErrUnavailable(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	enrol(t, s)
@@ -373,7 +373,7 @@ func TestAWriterThatWaitsTooLongIsUnavailable(t *testing.T) {
 }
 
 // Erased values are in none of the database's files.
-func TestErasedBytesLeaveTheFiles(t *testing.T) {
+func TestErasedValuesRemainInNoDatabaseFile(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	enrol(t, s)
@@ -458,7 +458,7 @@ func TestOnlyAnErasureSearchesForCopiesOfAnItem(t *testing.T) {
 	}
 }
 
-func TestTheFileIsSetAsDocumented(t *testing.T) {
+func TestDatabaseSettingsMatchDocumentation(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	for pragma, want := range map[string]string{
@@ -473,7 +473,7 @@ func TestTheFileIsSetAsDocumented(t *testing.T) {
 }
 
 // Due returns just the id of an unreadable row, so that it does not block the others.
-func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
+func TestDueReturnsIDOfUnreadableRowWithoutBlockingOthers(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	enrol(t, s)
@@ -491,7 +491,7 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 
 // SQLite switches a new file to WAL mode with a rollback journal. A kill at that moment leaves a
 // hot journal, which only a connection that may write can roll back.
-func TestOpenAfterAnInterruptedFirstWrite(t *testing.T) {
+func TestOpenRecoversFromInterruptedFirstWrite(t *testing.T) {
 	writing, left := filepath.Join(t.TempDir(), "a.db"), filepath.Join(t.TempDir(), "a.db")
 	db, err := sql.Open("sqlite", writing)
 	if err != nil {

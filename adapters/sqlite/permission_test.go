@@ -76,7 +76,7 @@ func TestOnlyItsOwnerCanReadACopy(t *testing.T) {
 	}
 }
 
-func TestWritingClosesADatabaseThatEveryoneCanRead(t *testing.T) {
+func TestWriterRestrictsPermissionsOfWorldReadableDatabase(t *testing.T) {
 	for _, c := range []struct {
 		mode          Mode
 		before, after fs.FileMode

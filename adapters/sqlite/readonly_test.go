@@ -48,7 +48,7 @@ func ask(path string, id uuid.UUID) error {
 	return errors.Join(err, s.Close())
 }
 
-func TestAskingLeavesNoTrace(t *testing.T) {
+func TestReadOnlyOpenLeavesFilesUnchanged(t *testing.T) {
 	s := create(t, false)
 	enrol(t, s)
 	c := change(uuid.New(), 0, uuid.New())

@@ -36,7 +36,7 @@ func isReference(statement string) bool {
 	return false
 }
 
-func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
+func TestEveryStatementFiltersByDistrictFirst(t *testing.T) {
 	for name, s := range statements(t) {
 		if strings.Contains(s, "*") {
 			t.Errorf("%s: a star", name)
@@ -54,7 +54,7 @@ func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
 }
 
 // SQL stores and compares; it counts no day.
-func TestNoStatementKnowsTheCalendar(t *testing.T) {
+func TestSQLHasNoDateArithmetic(t *testing.T) {
 	for name, s := range statements(t) {
 		if regexp.MustCompile(`\b(date|datetime|strftime|julianday|unixepoch|current_\w+)\b`).MatchString(s) {
 			t.Errorf("%s: date arithmetic: %s", name, s)
@@ -62,7 +62,7 @@ func TestNoStatementKnowsTheCalendar(t *testing.T) {
 	}
 }
 
-func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
+func TestEveryStatementIsUsedAndDeclaredInSQLFile(t *testing.T) {
 	own, err := filepath.Glob("*.go")
 	shared, sharedErr := filepath.Glob("../internal/sqlstore/*.go")
 	if err := errors.Join(err, sharedErr); err != nil {
@@ -164,7 +164,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 }
 
 // The cost of a head does not grow with the cases of its district. The statement for all districts may scan only them.
-func TestAHeadIsReadFromIndexes(t *testing.T) {
+func TestDistrictHeadIsReadFromIndexes(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 
@@ -199,7 +199,7 @@ func TestLoadLooksUpEachCaseInBothTables(t *testing.T) {
 }
 
 // The cost of a list depends on its page, its period or the open cases, never on the number of ended cases.
-func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
+func TestListQueryUsesIndexMatchingItsFilter(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	now := time.Now()

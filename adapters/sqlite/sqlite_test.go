@@ -24,7 +24,7 @@ func create(t testing.TB, virtual bool) *Store {
 	return s
 }
 
-func TestStore(t *testing.T) {
+func TestStorePassesConformanceSuite(t *testing.T) {
 	open := func(t testing.TB, virtual bool) store.Store { return create(t, virtual) }
 	storetest.Run(t, open, storetest.Capabilities{
 		Reopen: func(t testing.TB, s store.Store) store.Store {

@@ -48,7 +48,7 @@ func TestBenchPrintsATable(t *testing.T) {
 	}
 }
 
-func TestBenchAuditsAndSeals(t *testing.T) {
+func TestBenchMeasuresAuditsAndCheckpoints(t *testing.T) {
 	testenv.NeedFull(t)
 	status, out, errs := runIn(t, "--lang", "en", "bench", "--store", "sqlite", "--audit", "400", "--checkpointed", "9000", "--rounds", "1")
 	for _, want := range []string{"sqlite, audit of 100 entries: ", "sqlite, audit of 400 entries: ", "hourly seal of 9000 entries, with its proof: "} {
@@ -58,7 +58,7 @@ func TestBenchAuditsAndSeals(t *testing.T) {
 	}
 }
 
-func TestBenchRefusesNonsense(t *testing.T) {
+func TestBenchRejectsInvalidFlags(t *testing.T) {
 	for _, args := range [][]string{
 		{"--districts", "0"},
 		{"--districts", "1,x"},

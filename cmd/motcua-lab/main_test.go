@@ -19,7 +19,7 @@ func TestMain(m *testing.M) {
 }
 
 // The scripts document the command line as its users type it.
-func TestScripts(t *testing.T) {
+func TestCommandLineScriptsProduceExpectedOutput(t *testing.T) {
 	testenv.NeedFull(t)
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",

@@ -10,7 +10,7 @@ import (
 )
 
 // A finding matches a label by case, unit and period.
-func TestScoreFindings(t *testing.T) {
+func TestScoreMatchesFindingsToLabelsByCaseUnitAndPeriod(t *testing.T) {
 	day := func(n int) time.Time { return city.Start.AddDate(0, 0, n) }
 	labels := []city.Label{
 		{Case: "a", Indicator: "idle", Units: []string{"desk"}, From: day(1), To: day(8)},
@@ -47,7 +47,7 @@ func TestScoreFindings(t *testing.T) {
 }
 
 // A label without units matches only a finding that blames nobody.
-func TestScoreOfLabelsWithoutUnits(t *testing.T) {
+func TestLabelWithoutUnitsMatchesOnlyFindingThatBlamesNobody(t *testing.T) {
 	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Start, To: city.Start}}
 	for _, parties := range [][]finding.Party{nil, {{Part: finding.Held, Unit: "desk"}}} {
 		found := caseFinding{Case: "a", Finding: view.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
@@ -68,7 +68,7 @@ func delayFinding(indicator string, units ...string) caseFinding {
 }
 
 // Either indicator satisfies a label with an alternative. It counts once, and is missed if neither finds it.
-func TestScoreOfALabelWithAnAlternative(t *testing.T) {
+func TestLabelWithAlternativeIsSatisfiedOnceByEitherIndicator(t *testing.T) {
 	labels := []city.Label{{
 		Case: "a", Indicator: "idle", Alternative: "overdue", Units: []string{"desk"}, From: city.Start, To: city.Start,
 	}}
@@ -96,7 +96,7 @@ func TestScoreOfALabelWithAnAlternative(t *testing.T) {
 }
 
 // An ambiguous label that names a unit excuses only a finding against that unit.
-func TestScoreOfAnAmbiguousLabelWithAUnit(t *testing.T) {
+func TestAmbiguousLabelExcusesOnlyFindingAgainstItsUnit(t *testing.T) {
 	labels := []city.Label{{
 		Case: "a", Indicator: "overdue", Units: []string{"desk"}, From: city.Start, To: city.Start, Ambiguous: "close",
 	}}
@@ -118,7 +118,7 @@ func TestScoreOfAnAmbiguousLabelWithAUnit(t *testing.T) {
 }
 
 // A finding of an unplanned habit is wrong if it cites even one case without an ambiguous label.
-func TestScoreOfACoincidence(t *testing.T) {
+func TestUnplannedPatternFindingIsWrongUnlessAllItsCasesAreAmbiguous(t *testing.T) {
 	friday := city.Start.AddDate(0, 0, 4)
 	habit := caseFinding{Cases: []string{"a", "b"}, Finding: view.Finding{
 		Indicator: "easy-first", From: city.Start, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},

@@ -150,7 +150,7 @@ func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
 
 // Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations,
 // mistakes and controls.
-func TestSimulatedHonestCity(t *testing.T) {
+func TestSimulatedHonestCityBlamesNobody(t *testing.T) {
 	testenv.NeedFull(t)
 	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
@@ -188,7 +188,7 @@ func TestSimulatedHonestCity(t *testing.T) {
 }
 
 // Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
-func TestSimulatedDisruptions(t *testing.T) {
+func TestSimulatedDisruptionsAreExcusedButNeglectIsFound(t *testing.T) {
 	testenv.NeedFull(t)
 	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
@@ -217,7 +217,7 @@ func TestSimulatedDisruptions(t *testing.T) {
 }
 
 // With --only, no other scenario is planted.
-func TestSimulatedScenarioAlone(t *testing.T) {
+func TestSimulatedScenarioIsPlantedAloneWithOnlyFlag(t *testing.T) {
 	testenv.NeedFull(t)
 	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "overdue" })
 	if len(one.card.scores) != 1 || one.card.scores[0].Planted < 5 || one.card.scores[0].Controls < 5 {
@@ -256,7 +256,7 @@ func TestSimulateWritesLabels(t *testing.T) {
 	}
 }
 
-func TestSimulateRefusesNonsense(t *testing.T) {
+func TestSimulateRejectsInvalidArguments(t *testing.T) {
 	for _, args := range [][]string{
 		{"--weeks", "1"},
 		{"--rate", "51"},
@@ -276,7 +276,7 @@ func TestSimulateRefusesNonsense(t *testing.T) {
 }
 
 // A city that is kept passes an audit and has findings.
-func TestSimulateKeepsASoundCity(t *testing.T) {
+func TestSimulateSavesCityThatPassesAudit(t *testing.T) {
 	testenv.NeedFull(t)
 	db := filepath.Join(t.TempDir(), "city.db")
 	if status, _, errs := runIn(t, "simulate", "--weeks", "2", "--daily", "1", "--db", db); status != 0 {

@@ -57,7 +57,7 @@ func wantOutput(t *testing.T, status int, text string, args ...string) {
 }
 
 // A server whose bucket does not answer does all other work, and says what is wrong. A hangup does not stop it either.
-func TestAServerStartsWithoutItsAttachments(t *testing.T) {
+func TestServerStartsWhenAttachmentStorageIsUnreachable(t *testing.T) {
 	denying := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }))
 	defer denying.Close()
 	for name, database := range map[string]func(testing.TB) string{"SQLite": func(testing.TB) string { return "ward.db" }, "PostgreSQL": pgtest.Start} {
@@ -76,7 +76,7 @@ func TestAServerStartsWithoutItsAttachments(t *testing.T) {
 	}
 }
 
-func TestAFaultyBucketAddressIsNotPrinted(t *testing.T) {
+func TestInvalidBucketAddressIsNotPrinted(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, verb := range [][]string{{"serve"}, {"case", "list"}} {
 		status, _, errs := runEnglish("", append(verb, "--attachments", "s3://key:hunter2@papers")...)

@@ -118,7 +118,7 @@ func (d *desk) expectFound(change string) (why string) {
 	return bad["why"].(string)
 }
 
-func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
+func TestAuditFindsOrphanRowsAndUnrecordedErasures(t *testing.T) {
 	testenv.NeedFull(t)
 	d, id := newBusyDesk(t)
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
@@ -177,7 +177,7 @@ func TestAuditNamesTheRecordThatDoesNotFit(t *testing.T) {
 	}
 }
 
-func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
+func TestAuditFailsOnUnreadableData(t *testing.T) {
 	d, _ := newBusyDesk(t)
 	b, err := os.ReadFile(d.db)
 	must(t, err)

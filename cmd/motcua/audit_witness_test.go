@@ -7,7 +7,7 @@ import (
 
 // A witness needs no login. It goes on after a district that fails, and exits with 1 once a server
 // has another history.
-func TestWitnessAsksAServer(t *testing.T) {
+func TestAuditWitnessDetectsChangedServerHistory(t *testing.T) {
 	fixClock(t)
 	checkpoints := t.TempDir()
 	serve := func() (db, address string) {

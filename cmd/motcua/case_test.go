@@ -73,7 +73,7 @@ func (d *desk) copy(more ...string) string {
 	return d.get(append(args, more...)...)["id"].(string)
 }
 
-func TestCaseFromOpeningToEnd(t *testing.T) {
+func TestCaseCommandsTakeCaseFromOpeningToEnd(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
 	v := d.get("case", "do", id, "claim", "--as", "em", "--at", "2026-11-16T09:10", "--if-match", d.get("case", "show", id)["etag"].(string))
@@ -118,7 +118,7 @@ func TestCaseFromOpeningToEnd(t *testing.T) {
 	}
 }
 
-func TestCaseShowAnswersAtAGlance(t *testing.T) {
+func TestCaseShowPrintsAssigneeActionsAndHistory(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
 	out := d.ok("case", "show", id, "--lang", "vi")
@@ -132,7 +132,7 @@ func TestCaseShowAnswersAtAGlance(t *testing.T) {
 	}
 }
 
-func TestCaseExitStatus(t *testing.T) {
+func TestCaseCommandsExitWithStatusMatchingError(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
 	for _, x := range []struct {
@@ -171,7 +171,7 @@ func TestCaseExitStatus(t *testing.T) {
 	}
 }
 
-func TestADatabaseThatIsNotThere(t *testing.T) {
+func TestCommandsRejectMissingOrUnsuitableDatabase(t *testing.T) {
 	d := &desk{t: t, db: filepath.Join(t.TempDir(), "none.db")}
 	for _, args := range []string{"case list", "case show x", "district show", "audit replay", "case open certified-copy --as x"} {
 		if status, _, _ := d.run(strings.Fields(args)...); status != 2 {
@@ -199,7 +199,7 @@ func TestADatabaseThatIsNotThere(t *testing.T) {
 }
 
 // A user's own procedure and district work from their files.
-func TestOwnFiles(t *testing.T) {
+func TestCaseCommandsWorkWithUsersOwnProcedureAndDistrictFiles(t *testing.T) {
 	d := &desk{t: t, db: filepath.Join(t.TempDir(), "own.db")}
 	dir := t.TempDir()
 	write := func(name, text string) string {

@@ -52,7 +52,7 @@ func auditOf(t *testing.T, db string) (a struct {
 	return a
 }
 
-func TestCitusKeepsTheDemoAsSQLiteDoes(t *testing.T) {
+func TestCitusStoresSameDemoDataAsSQLite(t *testing.T) {
 	cluster := pgtest.CitusDatabase(t)
 	t.Chdir(t.TempDir())
 	if onFile, onCitus := runDemo(t, "--districts", "3", "--db", "city.db"), runDemo(t, "--districts", "3", "--db", cluster); onFile != onCitus {
@@ -399,7 +399,7 @@ func TestCitusRebalancesUnderLoad(t *testing.T) {
 	l.finish(0)
 }
 
-func TestCitusOutlivesAWorker(t *testing.T) {
+func TestCitusSurvivesWorkerOutage(t *testing.T) {
 	t.Run("killed", func(t *testing.T) { outliveWorker(t, (*pgtest.Cluster).Crash, (*pgtest.Cluster).Start) })
 	t.Run("hung", func(t *testing.T) { outliveWorker(t, (*pgtest.Cluster).Freeze, (*pgtest.Cluster).Thaw) })
 }

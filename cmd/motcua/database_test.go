@@ -13,7 +13,7 @@ import (
 )
 
 // A database role without the necessary rights is told who can grant them, and how.
-func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
+func TestMissingDatabasePrivilegesErrorExplainsHowToGrantThem(t *testing.T) {
 	owners := pgtest.Start(t)
 	if os.Getenv(pgtest.EnvDSN) != "" {
 		t.Skip("a server with other rules of admission: " + pgtest.EnvDSN)
@@ -69,7 +69,7 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	}
 }
 
-func TestAnAlarmStandsApartFromAdvice(t *testing.T) {
+func TestDatabaseStatusPrintsAlarmsSeparatelyFromRecommendations(t *testing.T) {
 	got := render.Text(render.Database{DB: "db", Warnings: []render.ServerSetting{
 		{Message: i18n.Text{EN: "a small log"}}, {Message: i18n.Text{EN: "a dead worker"}, IsAlarm: true},
 	}}, i18n.EN)

@@ -34,7 +34,7 @@ func runDemo(t *testing.T, more ...string) string {
 }
 
 // A seed gives the same text, byte for byte, whether and wherever the city is kept.
-func TestDemoRepeatsItself(t *testing.T) {
+func TestDemoOutputIsDeterministicForSeed(t *testing.T) {
 	testenv.NeedFull(t)
 
 	first := runDemo(t, "--seed", "7")
@@ -75,7 +75,7 @@ func TestDemoRepeatsItself(t *testing.T) {
 }
 
 // The city has a clock of its own, so the demo tells the same story today and in 200 days.
-func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
+func TestDemoBeginsWithBuckPassingCaseOnAnyDate(t *testing.T) {
 	testenv.NeedFull(t)
 	_, out, errs := run("", "demo", "--lang", "en")
 	if !strings.HasPrefix(out, "Trần Thị Mai’s application was sent back 3 times and is overdue.\n") || strings.Count(out, "\n") > 30 {
@@ -96,7 +96,7 @@ func TestDemoBeginsWithACaseThatWasPassedRound(t *testing.T) {
 }
 
 // The terminal has the rows of the served overview, whose charts show a city that was equally busy in all weeks.
-func TestDemoShowsTheServedCity(t *testing.T) {
+func TestDemoSummaryMatchesServedOverview(t *testing.T) {
 	testenv.NeedFull(t)
 	st := memory.New(memory.Config{Virtual: true})
 	log := slog.New(slog.DiscardHandler)
@@ -147,7 +147,7 @@ func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 }
 
 // Simulating a city takes seconds, so the tests that only read one share it.
-func TestDemoCity(t *testing.T) {
+func TestDemoDatabaseIsValidAndSupportsReportsAndExports(t *testing.T) {
 	testenv.NeedFull(t)
 	db := filepath.Join(t.TempDir(), "city.db")
 	var doc render.Demo
@@ -246,7 +246,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 	}
 }
 
-func TestDemoRefusesNonsense(t *testing.T) {
+func TestDemoRejectsInvalidArguments(t *testing.T) {
 	for _, args := range [][]string{{"--districts", "0"}, {"--districts", "201"}, {"--weeks", "0"}, {"--weeks", "53"}, {"--seed", "-1"}, {"extra"}} {
 		if status, out, errs := run("", append([]string{"demo"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {
 			t.Errorf("%v: exit %d, %q, %q", args, status, out, errs)

@@ -147,7 +147,7 @@ func TestTheServerShowsTheDocumentation(t *testing.T) {
 	}
 }
 
-// The README's procedure and output are taken from the tutorial, whose commands [TestGuides] runs.
+// The README's procedure and output are taken from the tutorial, whose commands [TestGuideCommandsPrintDocumentedOutput] runs.
 func TestTheReadmeQuotesTheTutorial(t *testing.T) {
 	readme, tutorial := readGuide(t, filepath.Join(repository, "README.md")), readGuide(t, "docs/tutorial.md")
 	for _, block := range fencedBlock.FindAllStringSubmatch(readme, -1) {

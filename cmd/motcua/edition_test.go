@@ -91,7 +91,7 @@ func TestCommandsRefuseAnIncompatibleDatabaseUntouched(t *testing.T) {
 	}
 }
 
-func TestNothingOfAnIncompatibleReleaseIsOverwritten(t *testing.T) {
+func TestDataOfIncompatibleReleaseIsNeverOverwritten(t *testing.T) {
 	t.Chdir(t.TempDir())
 	must(t, os.MkdirAll("old/backups", 0o700))
 	must(t, os.WriteFile("old/proof.json", []byte(`{"format": "motcua-proof-1"}`), 0o600))

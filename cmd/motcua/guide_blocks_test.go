@@ -21,13 +21,13 @@ var (
 	citusSection   = section{"docs/reference/postgresql.md", "Set up a cluster"}
 )
 
-// testedElsewhere lists the sections whose commands [TestGuides] does not run, because another test covers them.
+// testedElsewhere lists the sections whose commands [TestGuideCommandsPrintDocumentedOutput] does not run, because another test covers them.
 var testedElsewhere = []section{
 	tryItSection, goGetSection, appRoleSection, dumpSection, repairSection, citusSection,
-	{"docs/http.md", "Use it from TypeScript"}, // TestGuideForTypeScript
+	{"docs/http.md", "Use it from TypeScript"}, // TestTypeScriptGuideWorksAsWritten
 	{"docs/operations.md", "Install"},          // testdata/install.sh
 	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
-	{"docs/reference/commands.md", ""},         // TestExamplesRun, except the example for Let's Encrypt
+	{"docs/reference/commands.md", ""},         // TestHelpExamplesRunSuccessfully, except the example for Let's Encrypt
 
 	// TestTheReadmeQuotesTheTutorial
 	{"../../README.md", "Loops are caught"},
@@ -73,7 +73,7 @@ func (s section) commands(t *testing.T, count int) (texts []string) {
 	return texts
 }
 
-func TestEveryBlockOfCommandsIsRun(t *testing.T) {
+func TestEveryCommandBlockInGuidesIsRun(t *testing.T) {
 	for _, file := range guides(t) {
 		if strings.Contains(file, "/testdata/") {
 			continue // these say how fixtures were made
@@ -121,7 +121,7 @@ func unknownCommands(guide string) (diags []string) {
 }
 
 // A command within a sentence has placeholders and cannot be run, but its words and flags must exist.
-func TestCommandsInSentencesExist(t *testing.T) {
+func TestInlineCommandsInGuidesExist(t *testing.T) {
 	for _, file := range guides(t) {
 		if strings.HasSuffix(file, "CHANGELOG.md") {
 			continue // it names former commands

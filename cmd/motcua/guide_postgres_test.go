@@ -23,7 +23,7 @@ func followOn(t *testing.T, server *pgtest.Cluster, role, commands, line string)
 const loadSample = "motcua migrate\nmotcua district load phuong-hoan-kiem\n"
 
 // A role that may not create roles can set motcua up as the guide for Go says, and can dump and restore its database.
-func TestGuidesOnPostgreSQL(t *testing.T) {
+func TestGuideSetupDumpAndRestoreWorkOnPostgreSQL(t *testing.T) {
 	grant := appRoleSection.commands(t, 1)[0]
 	dumpAndRestore := dumpSection.commands(t, 1)[0]
 	t.Parallel()
@@ -35,7 +35,7 @@ func TestGuidesOnPostgreSQL(t *testing.T) {
 	followOn(t, server, "your_role", loadSample+dumpAndRestore+openCase, "Recorded: case …-R…-0001") // the mark of a restore
 }
 
-func TestCitusAsTheGuideSetsItUp(t *testing.T) {
+func TestCitusSetupInGuideWorks(t *testing.T) {
 	blocks := citusSection.commands(t, 2)
 	cluster := pgtest.OwnCitusServers(t)
 	onEach, onCoordinator := blocks[0], blocks[1]

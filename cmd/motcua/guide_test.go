@@ -41,7 +41,7 @@ func readGuide(t *testing.T, file string) string {
 }
 
 // The commands of every guide work as they are pasted, in an empty folder, and print what the guide shows.
-func TestGuides(t *testing.T) {
+func TestGuideCommandsPrintDocumentedOutput(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "jq"} {
 		testenv.Program(t, tool)
 	}

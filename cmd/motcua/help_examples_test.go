@@ -33,7 +33,7 @@ restore() { cd .. && rm -r work && cp -R "$1" work && cd work; }
 `
 
 // Every command of the scripts ends with status 0. What the commands print is left to the other tests.
-func TestExamplesRun(t *testing.T) {
+func TestHelpExamplesRunSuccessfully(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "jq"} {
 		testenv.Program(t, tool)
 	}
@@ -66,7 +66,7 @@ var standIns = strings.NewReplacer(
 // exampleOfLetsEncrypt needs a public host name, so it is only parsed. The server's tests get certificates from Pebble.
 const exampleOfLetsEncrypt = "motcua serve --public-url https://motcua.ward.example --acme letsencrypt"
 
-func TestEveryExampleIsInAScript(t *testing.T) {
+func TestEveryHelpExampleIsInTestScript(t *testing.T) {
 	var commands []string
 	for _, file := range exampleScripts(t) {
 		for line := range strings.Lines(readGuide(t, file)) {

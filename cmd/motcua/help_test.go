@@ -34,7 +34,7 @@ func allVerbs() (all [][]string) {
 }
 
 // The Vietnamese help names every argument and value in Vietnamese.
-func TestPlaceholdersAreTranslated(t *testing.T) {
+func TestHelpPlaceholdersAreTranslated(t *testing.T) {
 	syntax := regexp.MustCompile(`(?m)^Cách dùng:\n.*|^ +--\S+ \S+`)
 	word, english := regexp.MustCompile(`[\pL-]+`), regexp.MustCompile(`^[A-Z]{3,}$|^(ID|TO)$`)
 	seen := 0
@@ -54,7 +54,7 @@ func TestPlaceholdersAreTranslated(t *testing.T) {
 }
 
 // Every example in the help names a verb, and gives it flags and arguments that it accepts.
-func TestExamplesAreWellFormed(t *testing.T) {
+func TestHelpExamplesUseValidFlagsAndArguments(t *testing.T) {
 	argument := regexp.MustCompile(`(?:[^\s"]|"[^"]*")+`)
 	examples := regexp.MustCompile(`(?m)^  motcua ([^|<>\n]*)`)
 	count := 0

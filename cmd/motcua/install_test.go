@@ -34,7 +34,7 @@ func TestModuleCanBePublished(t *testing.T) {
 	must(t, zip.Create(io.Discard, published, checkoutFiles(t)))
 }
 
-func TestGoInstall(t *testing.T) {
+func TestGoInstallBuildsWorkingProgram(t *testing.T) {
 	install := "go install " + published.Path + "/cmd/motcua@latest"
 	get := goGetSection.commands(t, 1)[0]
 	if os.Getenv("MOTCUA_TEST_INSTALL") == "" {

@@ -70,7 +70,7 @@ func tableRows(t *testing.T, file, table string) []string {
 	return all
 }
 
-func TestAnOverrideChangesNoJournalSealOrAudit(t *testing.T) {
+func TestTranslationOverrideChangesNoJournalCheckpointOrAudit(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Parallel()
 	overrides := overrideEverything(t)

@@ -13,7 +13,7 @@ import (
 
 const brokenFolder = "../../procedures/testdata/broken/"
 
-func TestProcedureLint(t *testing.T) {
+func TestProcedureLintPrintsDiagnosticsAndSetsExitStatus(t *testing.T) {
 	base := "../../procedures/testdata/base.yaml"
 	faulty, warned := brokenFolder+"c03-several.yaml", brokenFolder+"c36-unused.yaml"
 	for _, c := range []struct {
@@ -106,7 +106,7 @@ func TestProcedureLintFindsChildrenBesideTheFileFirst(t *testing.T) {
 	}
 }
 
-func TestProcedureShow(t *testing.T) {
+func TestProcedureShowPrintsStatesTimersAndTransitions(t *testing.T) {
 	status, out, errw := run("", "procedure", "show", "certified-copy", "--lang", "en")
 	if status != 0 || errw != "" {
 		t.Fatalf("status %d, %s", status, errw)
@@ -159,7 +159,7 @@ func TestProcedureShow(t *testing.T) {
 	}
 }
 
-func TestProcedureShowRefuses(t *testing.T) {
+func TestProcedureShowAndGraphRejectUnknownOrInvalidProcedure(t *testing.T) {
 	for _, c := range []struct{ arg, says string }{
 		{"certified-copi", `không có thủ tục "certified-copi"`},
 		{"none.yaml", `không đọc được tệp "none.yaml"`},
@@ -174,7 +174,7 @@ func TestProcedureShowRefuses(t *testing.T) {
 	}
 }
 
-func TestProcedureGraph(t *testing.T) {
+func TestProcedureGraphRendersEachSupportedFormat(t *testing.T) {
 	for format, want := range map[string]string{"mermaid": "stateDiagram", "dot": "digraph", "bpmn": "<laneSet", "svg": "data-step="} {
 		status, out, _ := run("", "procedure", "graph", "certified-copy", "--format", format)
 		if status != 0 || !strings.Contains(out, want) || !strings.Contains(out, "Trình ký") {

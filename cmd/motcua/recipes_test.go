@@ -52,7 +52,7 @@ func recipe(t *testing.T, title string) string {
 
 // Each story is a list of "OFFICER EVENT", where an office answers its latest request. "!" marks a command that must be
 // refused, "week" lets one pass, and "= STATE" says where the permit must be.
-func TestRecipes(t *testing.T) {
+func TestProcedureRecipesReachExpectedStates(t *testing.T) {
 	for title, stories := range map[string][]string{
 		"": {
 			"fire agree, parks agree, week, = consulting, roads agree, chair grant",

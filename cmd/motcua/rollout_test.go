@@ -132,7 +132,7 @@ func TestARolloutSurvivesAKillHalfway(t *testing.T) {
 	busy.finish(opened)
 }
 
-func TestCitusRollsOutWithoutAWorker(t *testing.T) {
+func TestCitusRolloutSurvivesWorkerOutage(t *testing.T) {
 	t.Run("killed", func(t *testing.T) { rollOutWithoutWorker(t, (*pgtest.Cluster).Crash, (*pgtest.Cluster).Start) })
 	t.Run("hung", func(t *testing.T) { rollOutWithoutWorker(t, (*pgtest.Cluster).Freeze, (*pgtest.Cluster).Thaw) })
 }

@@ -24,7 +24,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and the command reference")
 
 // The scripts document the command line as users type it. Each line starts a new process, as a shell would.
-func TestScripts(t *testing.T) { runScripts(t, "") }
+func TestCommandLineScriptsPrintExpectedOutput(t *testing.T) { runScripts(t, "") }
 
 // coreScripts are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure. In the everyday run
 // no others run.
@@ -32,7 +32,7 @@ var coreScripts = strings.Fields("assignment audit audit-export backup case cata
 
 // The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB. All of
 // them run only with MOTCUA_SCRIPTS=all.
-func TestScriptsOnPostgres(t *testing.T) {
+func TestScriptsOnPostgresPrintSameOutput(t *testing.T) {
 	empty := pgtest.Start(t)
 	st, err := postgres.Open(t.Context(), postgres.Config{URL: empty, Mode: postgres.Create})
 	must(t, err)

@@ -20,7 +20,7 @@ import (
 )
 
 // The auditor's downloads are complete and name no citizen.
-func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
+func TestAuditorDownloadsAreCompleteAndNameNoCitizen(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
 	eng, err := openEngine(t.Context(), engine.Config{Store: st})
 	must(t, err)

@@ -20,7 +20,7 @@ func serveWith(t *testing.T, flags ...string) *serve {
 	return s
 }
 
-func TestServeNeedsBuiltinsForTheDatabaseOfAProgram(t *testing.T) {
+func TestServeRequiresBuiltinsFlagForEmbeddersDatabase(t *testing.T) {
 	ctx, log := t.Context(), slog.New(slog.DiscardHandler)
 	st := memory.New(memory.Config{})
 	if _, err := serveWith(t).openLiveEngine(ctx, st, nil, "", log); err != nil {

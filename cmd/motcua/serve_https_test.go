@@ -45,7 +45,7 @@ func download(url string, roots *x509.CertPool, address string) (*http.Response,
 }
 
 // Without TLS, other machines get the certificate and nothing else.
-func TestOtherMachinesNeedTLS(t *testing.T) {
+func TestServeRequiresTLSForRemoteClients(t *testing.T) {
 	site := startServer(t, "--https", "127.0.0.1:0")["https_url"]
 	plain := strings.Replace(site, "https", "http", 1)
 	for path, want := range map[string]string{
@@ -72,7 +72,7 @@ func TestOtherMachinesNeedTLS(t *testing.T) {
 }
 
 // Pebble, the test authority of Let's Encrypt, calls the server back to see that it has the name.
-func TestACertificateByACME(t *testing.T) {
+func TestServeObtainsCertificateThroughACME(t *testing.T) {
 	for _, tool := range []string{"pebble", "pebble-challtestsrv"} {
 		testenv.Program(t, tool)
 	}

@@ -77,7 +77,7 @@ func (stop stopOnWrite) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func TestADemoLeavesTheDatabaseOfTheEnvironmentAlone(t *testing.T) {
+func TestDemoDoesNotTouchDatabaseNamedInEnvironment(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "motcua.db")
 	env := map[string]string{"MOTCUA_DB": db}
 	ctx, stop := context.WithCancel(t.Context())

@@ -9,7 +9,7 @@ import (
 )
 
 // Each command has an action in the simulation, or a reason why it has none.
-func TestEveryCommandJoinsTheSimulation(t *testing.T) {
+func TestEveryCommandHasSimulationActionOrExemption(t *testing.T) {
 	const table = "../internal/sim/testdata/operations.txt"
 	text, err := os.ReadFile(table)
 	if err != nil {

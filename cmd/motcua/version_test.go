@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestVersionSaysWhatIsKnown(t *testing.T) {
+func TestVersionReportsReleaseCommitAndModifiedState(t *testing.T) {
 	checkout := t.TempDir()
 	testenv.Program(t, "git")
 	git := func(args ...string) string {

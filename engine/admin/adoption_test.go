@@ -144,7 +144,7 @@ func (p testProvince) refuseList(file, procedures, want string) {
 }
 
 // A file is refused for the missing part, but one whose date has come yields to the withdrawal.
-func TestAFileBringsNoVersionWithoutItsPart(t *testing.T) {
+func TestDistrictFileCannotAdoptVersionWithoutItsChildProcedure(t *testing.T) {
 	p := virtualProvince(t)
 	p.publish(decided("part", 1, "1/QĐ", "by: desk,", "by: parent,"))
 	p.publish(decided("whole", 1, "2/QĐ",
@@ -166,7 +166,7 @@ func TestAFileBringsNoVersionWithoutItsPart(t *testing.T) {
 	}
 }
 
-func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
+func TestAdoptKeepsOpenCasesAndSurvivesLaterFileLoads(t *testing.T) {
 	p := virtualProvince(t)
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN),
@@ -184,7 +184,7 @@ func TestAdoptLeavesOpenCasesAndOutlastsFiles(t *testing.T) {
 }
 
 // Whichever write fails, repeating the call finishes the remaining standards.
-func TestAdoptThatIsBrokenOffIsFinishedByRepeating(t *testing.T) {
+func TestInterruptedAdoptIsCompletedByRetry(t *testing.T) {
 	for call := 1; call <= 3; call++ {
 		faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 		p := newProvince(t, faulty)
@@ -222,7 +222,7 @@ func (p testProvince) runs(district string) string {
 	return strings.Join(list, " ")
 }
 
-func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
+func TestProceduresOfDecisionAreAdoptedAndWithdrawnTogether(t *testing.T) {
 	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	p := newProvince(t, faulty)
 	adopt := func(a admin.Adoption, want string) (admin.Effect, error) {
@@ -265,7 +265,7 @@ func TestADecisionIsAdoptedAndTakenBackAsOne(t *testing.T) {
 }
 
 // Decision N issues version N of x. The first also has a procedure of the province, which no district runs.
-func TestDecisionsOnOneProcedure(t *testing.T) {
+func TestAdoptingAndWithdrawingDecisionsLeavesRightVersionInForce(t *testing.T) {
 	type step struct {
 		do     string // adopt or withdraw a decision, or wait
 		n, day int
@@ -326,7 +326,7 @@ func TestAdoptRefusesASecondProcedureUnderOneCode(t *testing.T) {
 	Must(t, adopt(true, coded("yy", "commune")))
 }
 
-func TestAdoptKeepsAProcedureAbleToOpenItsParts(t *testing.T) {
+func TestAdoptKeepsChildProceduresAvailableToParent(t *testing.T) {
 	p := virtualProvince(t)
 	part := func(version int, field string) source.File {
 		return decided("part", version, "1/QĐ", "open: {title: Nộp | File, by: desk,",
@@ -353,7 +353,7 @@ func TestAdoptKeepsAProcedureAbleToOpenItsParts(t *testing.T) {
 	wantText(t, fmt.Sprint(err), "would not be in force")
 }
 
-func TestAdoptOnADate(t *testing.T) {
+func TestScheduledAdoptionTakesEffectOnItsDate(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(9)})
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)}) // in its place
@@ -374,7 +374,7 @@ func TestAdoptOnADate(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAdoptKeepsToTheDateOfTheVersion(t *testing.T) {
+func TestAdoptRespectsEffectiveDateOfVersion(t *testing.T) {
 	p := virtualProvince(t)
 	dated := letterFile(4, "chair")
 	dated.Text = []byte(edited(string(dated.Text), "[Luật]", `[Luật], from: "`+dayAfter(7).String()+`"`))
@@ -422,7 +422,7 @@ func TestAdoptWithdrawsABadVersion(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAdoptWhoMay(t *testing.T) {
+func TestAdoptRequiresAdministratorOfTargetDistricts(t *testing.T) {
 	p := virtualProvince(t)
 	quan, van := p.As(view.Identity{District: "a", Officer: "quan"}), p.As(view.Identity{District: "province", Officer: "van"}).InDistrict("")
 	for i, step := range []struct {
@@ -460,7 +460,7 @@ func TestAdoptFollowsAMerger(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAdoptACalendar(t *testing.T) {
+func TestAdoptCalendarKeepsDistrictsOwnClosures(t *testing.T) {
 	p := virtualProvince(t)
 	own := commune("a") + `closures: [{date: "2026-03-04", title: Lễ hội | Festival}]` + "\n"
 	p.Load(own)
@@ -483,7 +483,7 @@ func TestAdoptACalendar(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
+func TestAdoptReportsCalendarProblems(t *testing.T) {
 	p := virtualProvince(t)
 	data := stormCalendar(t).Data()
 	adopt := func(edition string) (admin.Effect, error) {
@@ -509,7 +509,7 @@ func TestAdoptSaysWhatIsAmissWithACalendar(t *testing.T) {
 
 // In any order of adoptions, files with no higher version, planned files and passing days, a ward runs the
 // highest version that was adopted.
-func TestAdoptIsUndoneByNoFile(t *testing.T) {
+func TestDistrictFileNeverUndoesAdoption(t *testing.T) {
 	for seed := range uint64(8) {
 		p, r, today := virtualProvince(t), rand.New(rand.NewPCG(seed, 0)), 0
 		want := 2
@@ -610,7 +610,7 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p.MustBackUp(backup.Options{District: "m"})
 }
 
-func TestAWardTakesItsScheduledVersionToAnotherDatabase(t *testing.T) {
+func TestRelocatedWardKeepsItsScheduledVersion(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)})
 	moved := nodeOn(t, p.MustBackUp(backup.Options{District: "a"}).Store)
@@ -619,7 +619,7 @@ func TestAWardTakesItsScheduledVersionToAnotherDatabase(t *testing.T) {
 }
 
 // An administrator cannot tell whether a confidential procedure has cases.
-func TestNoCountTellsAnAdministratorOfAConfidentialCase(t *testing.T) {
+func TestCountsDoNotRevealConfidentialCasesToAdministrator(t *testing.T) {
 	answers := func(cases int) (told string, p testProvince) {
 		p = virtualProvince(t)
 		for version, signer := range []string{"boss", "chair", "chair"} { // the cases of version 2 can migrate to 3
@@ -685,7 +685,7 @@ func stormCalendar(t testing.TB) *calendar.Calendar {
 }
 
 // A file for a date is as much bound by the revision as any other, and raises it.
-func TestAPlannedFileKeepsToTheRevision(t *testing.T) {
+func TestScheduledFileChecksAndIncrementsRevision(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load(commune("a") + "revision: 2\n")
 	for _, o := range []admin.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
@@ -700,7 +700,7 @@ func TestAPlannedFileKeepsToTheRevision(t *testing.T) {
 	}
 }
 
-func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
+func TestScheduledFileDoesNotRestoreReplacedCalendar(t *testing.T) {
 	p := virtualProvince(t)
 	base, err := os.ReadFile("../../procedures/calendars/weekdays.yaml")
 	Must(t, err)
@@ -720,7 +720,7 @@ func TestAPlannedFileDoesNotBringBackTheCalendarBesideIt(t *testing.T) {
 	}
 }
 
-func TestAWardDoesNotDeposeTheProvince(t *testing.T) {
+func TestWardCannotRemoveProvinceAsAdministrator(t *testing.T) {
 	p := virtualProvince(t)
 	alone := edited(commune("a"), `[desk, "province:office"]`, "desk")
 	for _, o := range []admin.LoadOptions{{}, {On: dayAfter(1)}} {
@@ -741,7 +741,7 @@ func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
 	}
 }
 
-func TestAMigrationInSeveralWardsHasOneAuthor(t *testing.T) {
+func TestMultiWardMigrationNeedsAuthorAuthorisedInAllWards(t *testing.T) {
 	p := virtualProvince(t)
 	for by, want := range map[string]error{"quan": errs.ErrInvalid, "a:quan": errs.ErrDenied, "province:van": nil} {
 		migration := engine.Migration{Procedure: "letter", From: 1, To: 2, Reason: "wrong", By: by, DryRun: true}
@@ -797,7 +797,7 @@ func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 	}
 }
 
-func TestADepartmentDoesNotHoldUpAProcedureOfCommunes(t *testing.T) {
+func TestDepartmentDoesNotBlockAdoptionOfCommuneProcedure(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load(`language: 1
 district: department
@@ -813,7 +813,7 @@ roles: {officer: planning}
 	}
 }
 
-func TestAFailingStoreLetsNoVersionInWithoutItsPart(t *testing.T) {
+func TestStoreFailureNeverAdoptsVersionWithoutItsChildProcedure(t *testing.T) {
 	whole := decided("whole", 2, "2/QĐ", "duty: Ký | Sign,", "duty: Ký | Sign, waits_for: child, opens: {part: {procedure: part}},",
 		"title: Ký | Sign, to:", "title: Ký | Sign, after: all children, to:")
 	p := virtualProvince(t)
@@ -850,7 +850,7 @@ func TestAdoptNamesTheFilesThatDeclareOneVersion(t *testing.T) {
 	wantText(t, err.Error(), "one.yaml and two.yaml both declare letter")
 }
 
-func TestAnOfficeWithOtherWorkDoesNotHoldUpANewVersion(t *testing.T) {
+func TestOfficeWithOtherWorkDoesNotBlockNewVersion(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load("language: 1\ndistrict: police\ncalendar: weekdays\nunits: {post: {title: Post, officers: {son: [officer]}}}\nroles: {officer: post}")
 	p.adopt(admin.Adoption{Version: 2})

@@ -190,7 +190,7 @@ func (s *unreadableDeliveries) Items(ctx context.Context, kind, district string)
 	return s.Store.Items(ctx, kind, district)
 }
 
-func TestADistrictThatIsDownHidesNoFailureToReadDeadLetters(t *testing.T) {
+func TestDistrictOutageDoesNotHideDeadLetterReadFailure(t *testing.T) {
 	s := &unreadableDeliveries{Store: memory.New(memory.Config{Virtual: true})}
 	city := AnotherNode(t, s, nil)
 	Must(t, city.Advance(t.Context(), Monday))

@@ -48,7 +48,7 @@ func content(c *City) string {
 	})
 }
 
-func TestAnExportIsRefusedOnceItsDistrictHasChanged(t *testing.T) {
+func TestExportedFileIsRefusedAfterItsDistrictChanges(t *testing.T) {
 	for name, change := range map[string]edit{
 		"a departure":    leaving("binh"),
 		"a closure":      closing(3),
@@ -86,7 +86,7 @@ func TestAWardsExportStaysValidWhenItsProvinceChanges(t *testing.T) {
 	p.expectLetter("a", 2, 11) // eight working days from 2 March, without the 4th
 }
 
-func TestAnExportThatItsProvincesFileMakesStaleIsToldToLoadThatFileFirst(t *testing.T) {
+func TestStaleExportErrorAdvisesLoadingProvinceFileFirst(t *testing.T) {
 	p, _ := newStandard(t)
 	hiring := func() string {
 		exported, err := admin.For(p.InDistrict("a")).DistrictFile(t.Context())
@@ -118,7 +118,7 @@ func (s *interruptingStore) Append(ctx context.Context, district string, after i
 	return s.Store.Append(ctx, district, after, records)
 }
 
-func TestConcurrentClosuresAndStaffFilesKeepEachOther(t *testing.T) {
+func TestConcurrentClosuresAndStaffFilesLoseNoUpdates(t *testing.T) {
 	closeDay := func(p testProvince) { Must(t, ErrOf(admin.For(p.Client).CloseDays(t.Context(), stormIn(4, "a")))) }
 	hire := func(p testProvince) { p.Load(edited(commune("a"), "chi:", "cam:")) }
 	for name, order := range map[string][2]func(testProvince){
@@ -194,7 +194,7 @@ func TestAFileScheduledForANewDistrictKeepsLaterClosures(t *testing.T) {
 	wantText(t, exported.File, "cam:", "2026-03-05")
 }
 
-func TestTheLaterAuthorIsToldOfAScheduledFile(t *testing.T) {
+func TestLoadWarnsLaterAuthorOfScheduledFile(t *testing.T) {
 	under := func(unit, parent string) edit { return func(f *organisation.File) { f.Unit(unit).Parent = parent } }
 	for _, x := range []struct {
 		planned, later edit
@@ -217,7 +217,7 @@ func TestTheLaterAuthorIsToldOfAScheduledFile(t *testing.T) {
 }
 
 // Both authors set the desk's telephone number. The second one's stays, and the first one's other changes are made.
-func TestAScheduledFileOverwritesOnlyWhatItsAuthorWasToldOf(t *testing.T) {
+func TestScheduledFileOverwritesOnlyChangesItsAuthorWasWarnedOf(t *testing.T) {
 	for name, x := range map[string]struct {
 		second  calendar.Date
 		warning string
@@ -240,7 +240,7 @@ func TestAScheduledFileOverwritesOnlyWhatItsAuthorWasToldOf(t *testing.T) {
 	}
 }
 
-func TestAConflictWithAScheduledFileIsToldToItsAuthorAndRecorded(t *testing.T) {
+func TestConflictWithScheduledFileIsReportedAndRecorded(t *testing.T) {
 	c := wardWithHistory(t)
 	Must(t, ErrOf(c.TryLoad(editedFile(c, withPhone("113")), admin.LoadOptions{On: inMarch(10)})))
 	for i, x := range []struct {

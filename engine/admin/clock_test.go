@@ -85,7 +85,7 @@ func claim(c *City, id string) error {
 	return err
 }
 
-func TestAJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
+func TestClockJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 	for _, by := range []time.Duration{365 * day, 2 * day, 6 * time.Minute, -time.Hour, -365 * day} {
 		synctest.Test(t, func(t *testing.T) {
 			m, id := newMachine(t, Monday)
@@ -115,7 +115,7 @@ func TestAJumpEndsNoCaseAndMakesNobodyLate(t *testing.T) {
 	}
 }
 
-func TestWhichClocksAreUntrustedAtStart(t *testing.T) {
+func TestClockIsUntrustedAtStartAfterLongGapOrBackwardJump(t *testing.T) {
 	beforeTet := time.Date(2026, time.February, 6, 3, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		start       time.Time
@@ -145,7 +145,7 @@ func TestWhichClocksAreUntrustedAtStart(t *testing.T) {
 	}
 }
 
-func TestAServerWithoutWorkIsNotDown(t *testing.T) {
+func TestIdleServerTimeIsNotTreatedAsDowntime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &machine{t: t, began: time.Now()}
 		m.store = memory.New(memory.Config{Now: m.now})

@@ -98,7 +98,7 @@ func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
 	}
 }
 
-func TestAWardKeepsItsOwnAffairs(t *testing.T) {
+func TestDelegateDistrictMayMakeChangesThatAddNoDelegate(t *testing.T) {
 	c := newDelegation(t)
 	for _, file := range []string{
 		Replaced(host, "oanh: [auditor]", "oanh: {login: oanh, roles: [auditor, administrator]}"),
@@ -110,7 +110,7 @@ func TestAWardKeepsItsOwnAffairs(t *testing.T) {
 }
 
 // The file changes no delegate when Ich plans it, but would make Oanh one on its date.
-func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
+func TestScheduledFileIsAuthorisedAgainOnItsDate(t *testing.T) {
 	for by, isAllowed := range map[string]bool{"ich": false, "linh": true} {
 		c := newDelegation(t)
 		c.Load(Replaced(guest, "host:unborn", "host:inspectors"))
@@ -130,7 +130,7 @@ func TestAPlannedFileIsCheckedAgainOnItsDate(t *testing.T) {
 	}
 }
 
-func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
+func TestResettingDelegateRequiresAdministratorOfBothDistricts(t *testing.T) {
 	c := newDelegation(t)
 	ich, linh := c.AsOfficer("host", "ich"), c.AsOfficer("host", "linh")
 	for _, op := range []auth.Operation{auth.OpPasswordReset, auth.OpDistrictErase} {
@@ -144,7 +144,7 @@ func TestOnlyAnAdministratorOfBothResetsADelegate(t *testing.T) {
 }
 
 // Ich plans a file that keeps him in his post and adds Duc, and is dismissed before its date.
-func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
+func TestScheduledFileLapsesWhenItsAuthorLosesPermission(t *testing.T) {
 	c := newDelegation(t)
 	files := []source.File{DistrictFile(Replaced(host, "oanh:", "duc: [administrator], oanh:"))}
 	_, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})
@@ -171,7 +171,7 @@ func TestAPlannedFileLapsesWithItsAuthorsRight(t *testing.T) {
 	}
 }
 
-func TestALoginCannotBeCopied(t *testing.T) {
+func TestLoadRejectsLoginThatIsAlreadyInUse(t *testing.T) {
 	c := newDelegation(t)
 	if err := loadAs(c, "", Replaced(host, "oanh: [auditor]", "oanh: {login: khue, roles: [auditor]}")); !errors.Is(err, errs.ErrInvalid) {
 		t.Error("within a file:", err)

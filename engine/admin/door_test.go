@@ -65,7 +65,7 @@ func loadOwn(c *City, district, file string, opts admin.LoadOptions) (admin.Effe
 	return admin.For(c.AsOfficer(district, "son")).LoadDistricts(c.T.Context(), []source.File{DistrictFile(file)}, opts)
 }
 
-func TestADistrictsOwnFileOpensNoDoorToAnother(t *testing.T) {
+func TestAdministratorCannotChangeCrossDistrictSettings(t *testing.T) {
 	delegating := func(file, binding string) string { return Replaced(file, "roles: {}", "roles: {"+binding+"}") }
 	for name, x := range map[string]struct{ district, file, want string }{
 		"joining a province":     {"shore", shore + "province: highlands\n", "the key province"},
@@ -95,7 +95,7 @@ func TestADistrictsOwnFileOpensNoDoorToAnother(t *testing.T) {
 	}
 }
 
-func TestAMergerChangesNoCentralKey(t *testing.T) {
+func TestAdministratorCannotChangeProvinceOrClassesThroughMerger(t *testing.T) {
 	// The island has the shore's administrator as its own, and no officer whose id could clash in a merger.
 	const island = `language: 1
 district: island
@@ -116,7 +116,7 @@ procedures: {}
 	}
 }
 
-func TestATitleIsUniqueOnlyWithinItsProvince(t *testing.T) {
+func TestDistrictTitleMustBeUniqueOnlyWithinProvince(t *testing.T) {
 	c := newNeighbours(t)
 	Must(t, ErrOf(loadOwn(c, "shore", Replaced(shore, "Xã Bờ", "Xã Tân An"), admin.LoadOptions{})))
 	Must(t, ErrOf(loadOwn(c, "lake", Replaced(lake, "Xã Hồ", "Xã Tân Ân"), admin.LoadOptions{})))
@@ -179,7 +179,7 @@ func TestAPreviewCountsNoConfidentialCaseForAnAdministrator(t *testing.T) {
 	}
 }
 
-func TestAWrittenChildWaitsForConsent(t *testing.T) {
+func TestChildInAnotherDistrictOpensOnlyAfterConsent(t *testing.T) {
 	for name, consent := range map[string][]string{
 		"by name":                 {Police},
 		"the ward joins it later": {Replaced(Police, "answers: [ward]", "province: highlands"), Ward + "province: highlands\n"},

@@ -82,7 +82,7 @@ func (p testProvince) stepDues(wards []string) map[string]int64 {
 	return dues
 }
 
-func TestAHolidaysPreviewListsExactlyTheCasesThatMove(t *testing.T) {
+func TestHolidayPreviewListsExactlyCasesWhoseDueDateMoves(t *testing.T) {
 	p, _ := newStandard(t)
 	wards := []string{"a", "b"}
 	for len(wards) < *holidayWards {
@@ -122,7 +122,7 @@ func TestAHolidaysPreviewListsExactlyTheCasesThatMove(t *testing.T) {
 	}
 }
 
-func TestAPreviewKeepsEachChangeToOneRegister(t *testing.T) {
+func TestPreviewCombinesSeveralChangesToOneConfigLog(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	// The ward first copies the holiday, and then gets another officer, which moves nothing.
@@ -178,7 +178,7 @@ func TestRepeatingAnInterruptedLoadFinishesIt(t *testing.T) {
 	wantOutline(t, p.loadAll(admin.LoadOptions{}, texts...), "a unchanged 0, b changed 0")
 }
 
-func TestADatedChangeIsShownAsIfMadeToday(t *testing.T) {
+func TestPreviewShowsScheduledChangeAsIfMadeToday(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	effect := p.loadAll(admin.LoadOptions{On: dayAfter(1)}, standardOwner+dayOff(3))
@@ -208,7 +208,7 @@ func TestACalendarsAdoptionPreviewsDueDates(t *testing.T) {
 	wantOutline(t, effect, "a scheduled 1, b scheduled 0, province scheduled 0")
 }
 
-func TestAWardThatIsDownIsOnlyNamed(t *testing.T) {
+func TestPreviewOnlyNamesUnavailableWard(t *testing.T) {
 	p, db := newStandard(t)
 	p.file("a")
 	db.Inject(storetest.Fault{District: "b"})
@@ -232,7 +232,7 @@ func TestAProvinceSeesNoConfidentialCaseOfItsWards(t *testing.T) {
 	}
 }
 
-func TestAMergerNamesWhoLosesAPost(t *testing.T) {
+func TestMergerPreviewNamesOfficersWhoLosePost(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	merged := edited(followingWard("m"), "chi:", "cam:") + "continues: [a]\n" + dayOff(3)
@@ -245,7 +245,7 @@ func TestAMergerNamesWhoLosesAPost(t *testing.T) {
 	}
 }
 
-func TestADistrictThatTheCallerDoesNotAdministerIsOnlyNamed(t *testing.T) {
+func TestPreviewOnlyNamesDistrictThatCallerDoesNotAdminister(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Load(edited(Ward, "police:hq", "a:desk"))
 
@@ -255,7 +255,7 @@ func TestADistrictThatTheCallerDoesNotAdministerIsOnlyNamed(t *testing.T) {
 	wantOutline(t, effect, "m changed 0, ward changed ?")
 }
 
-func TestARestoredProvinceIsRehearsed(t *testing.T) {
+func TestPreviewMatchesLoadOnRestoredProvince(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	restored := nodeOn(t, p.MustBackUp(backup.Options{}).Store)
@@ -277,7 +277,7 @@ func TestARehearsalReportsItsProgress(t *testing.T) {
 	}
 }
 
-func TestAHistoryNamesProceduresByTheirTitles(t *testing.T) {
+func TestDistrictHistoryNamesProceduresByTitle(t *testing.T) {
 	p, _ := newStandard(t)
 	p.adopt(admin.Adoption{Version: 2})
 	p.adopt(admin.Adoption{Version: 2, Withdraw: true})

@@ -62,7 +62,7 @@ func fileAfterThursday(c *City, district string) string {
 }
 
 // The search covers every stored item, whatever its kind.
-func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
+func TestNoStoredItemMentionsErasedOfficer(t *testing.T) {
 	ctx, c := t.Context(), CityWith(t, engine.Config{
 		Store:   memory.New(memory.Config{Virtual: true}),
 		Plugins: []engine.Plugin{notification.New(notification.Config{Mail: new(Outbox), Gateway: new(Outbox), URL: "https://ward.example/"})},
@@ -103,7 +103,7 @@ func TestNoStoredItemHoldsAForgottenOfficer(t *testing.T) {
 }
 
 // A scheduled merger is stored under the new district, where the same id may belong to somebody else.
-func TestForgetOfficerReachesAScheduledMerger(t *testing.T) {
+func TestEraseOfficerCoversScheduledMerger(t *testing.T) {
 	ctx, c := t.Context(), VirtualCity(t)
 	c.Load(Replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
 	c.Load(wardWithLogin) // Cam leaves
@@ -134,7 +134,7 @@ roles: {auditor: [office]}
 	}
 }
 
-func TestForgetOfficerWhoIsOnlyInAScheduledFile(t *testing.T) {
+func TestEraseOfficerCoversOfficerOnlyInScheduledFile(t *testing.T) {
 	ctx, c := t.Context(), VirtualCity(t)
 	Must(t, c.Advance(ctx, Monday))
 	schedule(c, Replaced(Ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))

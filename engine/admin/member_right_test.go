@@ -85,7 +85,7 @@ func stormIn(day int, districts ...string) admin.Closure {
 	return admin.Closure{Districts: districts, From: on, Reason: i18n.Verbatim("Storm")}
 }
 
-func TestOnlyTheProvinceChangesMoreOfAMemberThanItsPeople(t *testing.T) {
+func TestMemberDistrictMayChangeOnlyItsStaff(t *testing.T) {
 	c := newDelta(t)
 	for name, file := range map[string]string{
 		"hours":        reed + `sessions: [{days: mon-wed, hours: ["08:00-12:00"]}]`,
@@ -130,7 +130,7 @@ func exportOf(c *City, district string) string {
 	return exported.File
 }
 
-func TestNoAdministratorMakesAProvinceOrAGrant(t *testing.T) {
+func TestAdministratorCannotCreateProvinceOrDelegateRoles(t *testing.T) {
 	c := newDelta(t)
 	for file, author := range map[string]string{
 		reed + `roles: {auditor: ["isle:desk"]}`:                                                                    "delta",
@@ -143,7 +143,7 @@ func TestNoAdministratorMakesAProvinceOrAGrant(t *testing.T) {
 	}
 }
 
-func TestAMembersStaffChangesUndoNothingOfTheProvince(t *testing.T) {
+func TestMemberStaffChangesKeepProvincesChanges(t *testing.T) {
 	c := newDelta(t)
 	wantDue := openDeed(c, "reed", "an")
 	earlier := exportOf(c, "reed")
@@ -176,7 +176,7 @@ func TestAMembersStaffChangesUndoNothingOfTheProvince(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAStormIsCheckedForAllBeforeAnyIsClosed(t *testing.T) {
+func TestCloseDaysClosesNothingIfAnyDistrictIsDenied(t *testing.T) {
 	c := newDelta(t)
 	wantDue := openDeed(c, "reed", "an")
 	_, err := admin.For(c.AsOfficer("delta", "son")).CloseDays(t.Context(), stormIn(4, "reed", "ward"))
@@ -209,7 +209,7 @@ func TestEachMergedDistrictKeepsItsOwnPastDaysOff(t *testing.T) {
 	}
 }
 
-func TestJoiningMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
+func TestJoiningProvinceMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
 	c := newDelta(t)
 	wantDue := openDeed(c, "isle", "binh")
 	join := func() error {

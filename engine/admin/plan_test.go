@@ -16,7 +16,7 @@ import (
 
 // A file planned for Thursday is recorded within the first minute of that date,
 // whichever engine runs, and no record has an earlier instant.
-func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
+func TestRunAppliesScheduledFileInFirstMinuteOfItsDate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		c := NewCity(t, memory.New(memory.Config{}), nil)
@@ -60,7 +60,7 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 
 // A planned file that can no longer be recorded stops no command, and is reported until
 // a better file is loaded.
-func TestAPlanThatFailsStopsNobody(t *testing.T) {
+func TestFailedScheduledFileIsReportedAndBlocksNoCommand(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	tuesday := calendar.DateOf(Monday.AddDate(0, 0, 1).Date())

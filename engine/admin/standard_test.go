@@ -105,7 +105,7 @@ func TestANewWardRunsTheStandardAndIsAuditedAlone(t *testing.T) {
 	alone.CheckAudit()
 }
 
-func TestAPilotIsRolledOutAndWithdrawn(t *testing.T) {
+func TestPilotVersionCanBeRolledOutAndWithdrawn(t *testing.T) {
 	p, _ := newStandard(t)
 	p.adopt(admin.Adoption{Version: 2, Districts: []string{"a"}})
 	p.Load(followingWard("m") + "continues: [a]\n")
@@ -162,7 +162,7 @@ func TestOnlyDepartmentsRunAProcedureOfTheProvince(t *testing.T) {
 	p.expect("a1 b1")
 }
 
-func TestTheStandardMustBindARoleButNobodyNeedHaveIt(t *testing.T) {
+func TestStandardMustBindEveryRoleButRoleMayBeVacant(t *testing.T) {
 	p, _ := newStandard(t)
 	adoption := admin.Adoption{Files: []source.File{letterFile(4, "chair")}}
 	doc, err := admin.For(p.Client).Adopt(t.Context(), adoption)
@@ -208,7 +208,7 @@ func TestASchedulesStartAndEndNeedNoBackgroundWork(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestALateCopyHasTheProvincesDatesAndAuthors(t *testing.T) {
+func TestDelayedCopyOfStandardKeepsProvincesDatesAndAuthors(t *testing.T) {
 	p, db := newStandard(t)
 	p.file("b")
 	van := admin.For(p.AsOfficer("province", "van"))
@@ -242,7 +242,7 @@ func TestALateCopyHasTheProvincesDatesAndAuthors(t *testing.T) {
 	p.MustBackUp(backup.Options{District: "b"}).CheckAudit()
 }
 
-func TestATransferToAWardThatIsBehindGetsTheProvincesHours(t *testing.T) {
+func TestTransferToLaggingWardUsesProvincesOfficeHours(t *testing.T) {
 	p, db := newStandard(t)
 	db.Inject(storetest.Fault{District: "b"})
 	p.Load(standardOwner + threeDayWeek)
@@ -331,7 +331,7 @@ func TestAWardKeepsItsOwnPastHoursWhenTheProvincesChange(t *testing.T) {
 	}
 }
 
-func TestMembersGetAnAdoptedCalendarUnderTheirOwnDaysOff(t *testing.T) {
+func TestMembersGetAdoptedCalendarAndKeepOwnDaysOff(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Load(followingWard("a") + `closures: [{date: "2026-03-04", title: Storm}]`)
 	p.adopt(admin.Adoption{Calendar: stormCalendar(t), On: dayAfter(1)})
@@ -389,7 +389,7 @@ func TestAWardWorksWhileItsProvinceHangs(t *testing.T) {
 	})
 }
 
-func TestOnlyAnOpeningReadsTheStandard(t *testing.T) {
+func TestOnlyOpeningCaseReadsProvincesStandard(t *testing.T) {
 	p, db := newStandard(t)
 	p.Load(commune("lone"))
 	other := nodeOn(t, db)

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestEnginesFindOutThatTheirAttachmentsDiffer(t *testing.T) {
+func TestEnginesDetectMismatchedAttachmentStorage(t *testing.T) {
 	ctx := t.Context()
 	want := func(what string, err, kind error) {
 		t.Helper()
@@ -72,7 +72,7 @@ func (unreadable) Open(context.Context, string) (*store.Attachment, error) {
 	return nil, errors.New("the folder does not answer")
 }
 
-func TestAFailedReplacementOfTheMarkLeavesAMark(t *testing.T) {
+func TestFailedReplacementOfAttachmentMarkerStillLeavesMarker(t *testing.T) {
 	st := memory.New(memory.Config{})
 	mark := func(attachments store.Attachments, replace bool) error {
 		eng, err := engine.Open(t.Context(), engine.Config{

@@ -49,7 +49,7 @@ func alterPlan(c *City, item store.Item, change func(*districts.Plan)) {
 	Must(c.T, kv.Plan.Put(c.T.Context(), c.Store, item.District, item.Name, p))
 }
 
-func TestAForgedPlanIsNotRecordedAndFailsTheAudit(t *testing.T) {
+func TestForgedScheduledFileIsNotAppliedAndFailsAudit(t *testing.T) {
 	otherDay := func(p *districts.Plan) { p.File = bytes.ReplaceAll(p.File, []byte("2026-03-20"), []byte("2026-03-06")) }
 	for name, forge := range map[string]func(*City, store.Item){
 		"another closure": func(c *City, item store.Item) { alterPlan(c, item, otherDay) },
@@ -89,7 +89,7 @@ func TestAForgedPlanIsNotRecordedAndFailsTheAudit(t *testing.T) {
 	}
 }
 
-func TestACancelledPlanCannotBePutBack(t *testing.T) {
+func TestCancelledScheduledFileCannotBeReinserted(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("1")
 	item := scheduleItem(c, editedFile(c, closing(20)))
@@ -101,7 +101,7 @@ func TestACancelledPlanCannotBePutBack(t *testing.T) {
 	}
 }
 
-func TestTheContinuedDistrictCommitsToAScheduledMerger(t *testing.T) {
+func TestScheduledMergerIsCommittedToInContinuedDistrictsLog(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("1")
 	item := scheduleItem(c, Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]"))
@@ -114,7 +114,7 @@ func TestTheContinuedDistrictCommitsToAScheduledMerger(t *testing.T) {
 	wantDiscrepancy(c, "the change scheduled for 04/03/2026")
 }
 
-func TestAPlanCannotEscapeTheRegisterThatCommitsToIt(t *testing.T) {
+func TestScheduledMergerAppliesOnlyIfConfigLogCommitsToIt(t *testing.T) {
 	merger := Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]")
 	alone := Replaced(Ward, "district: ward", "district: town")
 	for _, how := range []string{"forged", "replaced", "cancelled and replaced"} {

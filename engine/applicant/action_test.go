@@ -39,7 +39,7 @@ func TestSupplementMustBeComplete(t *testing.T) {
 	})
 }
 
-func TestAskHoldsOnlyTheAnswersOfItsState(t *testing.T) {
+func TestAskListsOnlyActionsOfItsState(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		others := func(ofLogin ...string) []string {
 			if v.isReceipt { // it cannot withdraw, under any name
@@ -67,7 +67,7 @@ func TestAskHoldsOnlyTheAnswersOfItsState(t *testing.T) {
 	})
 }
 
-func TestOnlyALoginWithdraws(t *testing.T) {
+func TestWithdrawalRequiresLogin(t *testing.T) {
 	w := newWorld(t)
 	owner := w.file(w.application(w.login("ann"), "town"), false)
 	withdraw := owner.action("withdraw")
@@ -78,7 +78,7 @@ func TestOnlyALoginWithdraws(t *testing.T) {
 	w.want("the papers", owner.papers(), "stop_notice")
 }
 
-func TestActionIDIsBaseAndIdempotencyKey(t *testing.T) {
+func TestActionIDActsAsETagAndIdempotencyKey(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("query", nil)
@@ -109,7 +109,7 @@ func TestActionIDIsBaseAndIdempotencyKey(t *testing.T) {
 	})
 }
 
-func TestAnswerAfterTheWaitHasLapsed(t *testing.T) {
+func TestAnswerAfterWaitHasLapsedIsConflict(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("request", input{"reason": "Where?", "lacks": "plan"})
@@ -173,7 +173,7 @@ func TestReplacedChildAsksNothing(t *testing.T) {
 	})
 }
 
-func TestRequestToAnotherOfficeShowsNothing(t *testing.T) {
+func TestRequestToAnotherOfficeIsHiddenFromApplicant(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("ask_police", nil)
@@ -191,7 +191,7 @@ func TestRequestToAnotherOfficeShowsNothing(t *testing.T) {
 	})
 }
 
-func TestUnreachableChild(t *testing.T) {
+func TestUnreachableChildMarksCaseIncomplete(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("consult", nil)
@@ -207,7 +207,7 @@ func TestUnreachableChild(t *testing.T) {
 	})
 }
 
-func TestUpload(t *testing.T) {
+func TestUploadChecksFileTypeAndOwner(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		upload := func(name, content string) (applicant.Upload, error) {
 			return v.client.Upload(t.Context(), name, strings.NewReader(content))
@@ -257,7 +257,7 @@ func TestRefusedUploadTakesNoSpace(t *testing.T) {
 }
 
 // A form can be checked by sending it with a key that nothing takes, as the public pages do.
-func TestRefusedInputSpendsNothing(t *testing.T) {
+func TestRefusedInputConsumesNoQuotaIDOrUpload(t *testing.T) {
 	w := newWorld(t)
 	ann := w.login("ann")
 	application := w.application(ann, "town")
@@ -284,7 +284,7 @@ func TestRefusedInputSpendsNothing(t *testing.T) {
 }
 
 // The county has made its survey confidential since the licence was published.
-func TestConfidentialChildShowsNothing(t *testing.T) {
+func TestConfidentialChildIsHiddenFromApplicant(t *testing.T) {
 	revise := func(w *world) { w.revise("county", "survey", "legal:", "confidential: true\nlegal:") }
 	forBothAfter(t, revise, func(v *visitor) {
 		v.accept()
@@ -313,7 +313,7 @@ func TestConfidentialChildShowsNothing(t *testing.T) {
 	})
 }
 
-func TestChildAsksBeforeItIsStored(t *testing.T) {
+func TestChildsAskIsShownBeforeChildIsStored(t *testing.T) {
 	revise := func(w *world) { w.revise("county", "survey", "by: parent, to: study", "by: parent, to: confirm") }
 	forBothAfter(t, revise, func(v *visitor) {
 		v.accept()

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestOffers(t *testing.T) {
+func TestOffersListOnlyProceduresAvailableToApplicant(t *testing.T) {
 	w := newWorld(t)
 	ctx, anybody := t.Context(), w.login("")
 
@@ -57,7 +57,7 @@ func TestOffers(t *testing.T) {
 	}
 }
 
-func TestWhoMayApply(t *testing.T) {
+func TestApplyRequiresApplicantLoginAndOnlineProcedure(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
 	holder := w.file(w.application(w.login("ann"), "town"), true)
@@ -87,7 +87,7 @@ func TestApplyListsEveryBadInput(t *testing.T) {
 		"[fee_paid:not_accepted form:missing name:missing stalls:invalid]")
 }
 
-func TestAnApplicantChoosesNothingInsideTheOffice(t *testing.T) {
+func TestApplyRejectsOfficerOnlyInputs(t *testing.T) {
 	w := newWorld(t)
 	w.loadLike("units:\n", "units:\n  kiosk: {title: SECRET kiosk, officers: {kim: [clerk]}}\n", "clerk: [desk]", "clerk: [desk, kiosk]")
 	ann := w.login("ann")
@@ -162,7 +162,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 	}
 }
 
-func TestOfferStatesTheLimitOfTheReceipt(t *testing.T) {
+func TestOfferStatesSameTimeLimitAsReceipt(t *testing.T) {
 	w := newWorld(t)
 	offer, err := w.login("").Offer(t.Context(), "town", "licence")
 	w.ok(err)

@@ -63,7 +63,7 @@ func TestApologyReachesTheApplicant(t *testing.T) {
 	})
 }
 
-func TestRefusalHasItsReason(t *testing.T) {
+func TestRefusedCaseShowsReason(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("refuse", input{"reason": "Ann Archer has a stall already"})
@@ -126,7 +126,7 @@ func TestResponsesHaveExactlyTheirFields(t *testing.T) {
 	w.want("an offer", keys(offers.Offers[1]), "documents fee online procedure title within")
 }
 
-func TestLanguage(t *testing.T) {
+func TestCaseIsShownInClientLanguageButPrescribedSlipsInVietnamese(t *testing.T) {
 	w := newWorld(t)
 	w.loadLike("district: town", "district: ward", "calendar: england", "calendar: vietnam")
 	v := w.file(w.application(w.login("ann"), "ward"), false)
@@ -188,7 +188,7 @@ func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
 }
 
 // Every response in these tests is searched for the marker. This shows that the search finds it wherever it gets out.
-func TestSearchForLeaksFindsPlantedOnes(t *testing.T) {
+func TestLeakCheckFindsPlantedLeaks(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
@@ -212,7 +212,7 @@ func TestSearchForLeaksFindsPlantedOnes(t *testing.T) {
 	}
 }
 
-func TestFirstPromiseOutlastsALaterReceipt(t *testing.T) {
+func TestOriginalDueDateSurvivesLaterReceiptTime(t *testing.T) {
 	w := newWorld(t)
 	w.revise("town", "licence", `"photo?"], to: check}`, `"photo?"], issues: receipt, to: check}`)
 	v := w.file(w.application(w.login("ann"), "town"), false)

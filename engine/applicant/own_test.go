@@ -29,7 +29,7 @@ func (w *world) numbers(client *applicant.Client) (all []string) {
 	return all
 }
 
-func TestStrangersFindNothing(t *testing.T) {
+func TestStrangersCannotFindApplicantsCase(t *testing.T) {
 	w := newWorld(t)
 	application := w.application(w.login("ann"), "town")
 	application.Key = "order-1"
@@ -102,7 +102,7 @@ func TestLoginOwnsOnlyWhatItsServiceOpened(t *testing.T) {
 	w.want("her receipt still opens it", holder.seen().Status, applicant.InProgress)
 }
 
-func TestWrongReceipt(t *testing.T) {
+func TestWrongReceiptCodeAndWrongNumberGiveSameError(t *testing.T) {
 	w := newWorld(t)
 	seen := w.file(w.application(w.login("ann"), "town"), false).seen()
 
@@ -114,7 +114,7 @@ func TestWrongReceipt(t *testing.T) {
 }
 
 // After a restore, a true receipt or a login may name a case that is lost. Only the desk can help then.
-func TestLostCaseLeadsToTheDesk(t *testing.T) {
+func TestCaseLostInRestoreRefersApplicantToDesk(t *testing.T) {
 	w := newWorld(t)
 	const lost = "town-260302-0099"
 
@@ -127,7 +127,7 @@ func TestLostCaseLeadsToTheDesk(t *testing.T) {
 	}
 }
 
-func TestCasesAcrossDistricts(t *testing.T) {
+func TestCasesListsAllDistrictsAndNamesUnavailableOnes(t *testing.T) {
 	w := newWorld(t)
 	w.loadLike("district: town", "district: village", "Ambridge", "Darrington")
 	ann := w.login("ann")
@@ -149,7 +149,7 @@ func TestCasesAcrossDistricts(t *testing.T) {
 	w.ok(errOf(ann.Case(t.Context(), first.number)))
 }
 
-func TestMergedDistrict(t *testing.T) {
+func TestCaseStaysAccessibleAfterDistrictMerger(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("show", input{"draft": v.pdf("draft")})
@@ -171,7 +171,7 @@ func TestMergedDistrict(t *testing.T) {
 	})
 }
 
-func TestRestoreLosesAnAction(t *testing.T) {
+func TestActionAndPaperLostInRestoreAreRejected(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		copied := memory.New(memory.Config{Virtual: true})
@@ -206,7 +206,7 @@ func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
 	w.want("the log has her id", strings.Contains(w.reads.String(), "=ann"), false)
 }
 
-func TestListIsNotCutShort(t *testing.T) {
+func TestCaseListIsNotTruncated(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.office("withdraw", nil)
@@ -220,7 +220,7 @@ func TestListIsNotCutShort(t *testing.T) {
 	w.want("her list", w.numbers(v.client), []string{v.number})
 }
 
-func TestAKeyIsNotTheNumberOfAReceipt(t *testing.T) {
+func TestKeyIsNotAcceptedAsReceiptNumber(t *testing.T) {
 	w := newWorld(t)
 	application := w.application(w.login("ann"), "town")
 	application.Key = "order-1"

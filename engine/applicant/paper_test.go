@@ -31,7 +31,7 @@ func TestResultIsDeliveredOnline(t *testing.T) {
 	})
 }
 
-func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
+func TestReceiptCannotDownloadResultMeantForCollection(t *testing.T) {
 	for _, resultBy := range []string{"", "post"} {
 		w := newWorld(t)
 		application := w.application(w.login("ann"), "town")
@@ -52,7 +52,7 @@ func TestReceiptOpensNoResultThatIsCollected(t *testing.T) {
 	}
 }
 
-func TestPapersThatNoLongerStand(t *testing.T) {
+func TestReopeningReissueOrErasureRemovesResultPaper(t *testing.T) {
 	tests := []struct {
 		name, issue, undo string
 		answers           input
@@ -165,7 +165,7 @@ func TestOnlyIssuedFilesArePapers(t *testing.T) {
 	})
 }
 
-func TestResultsOfChildrenComeWithTheWhole(t *testing.T) {
+func TestResultsOfChildrenAreDeliveredWithParentsResult(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("consult", nil)
@@ -185,7 +185,7 @@ func TestResultsOfChildrenComeWithTheWhole(t *testing.T) {
 	})
 }
 
-func TestConfidentialCase(t *testing.T) {
+func TestConfidentialCaseNeedsReceiptAndHidesReasonsAndPapers(t *testing.T) {
 	w := newWorld(t)
 	opening := engine.Opening{Procedure: "report", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	opened, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)

@@ -67,7 +67,7 @@ func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
 	v.want("the papers", v.papers(), "card, residence, refusal, notice, notice, birth, draft, receipt")
 }
 
-func TestARefusalIsCalledOne(t *testing.T) {
+func TestRefusalMessageSaysRefusedAndExplainsRemedy(t *testing.T) {
 	const refused = "Your application has been refused. "
 	const remedy = " You may apply again, or complain about the refusal; the desk will tell you how."
 	for _, x := range []struct {
@@ -194,7 +194,7 @@ func (v *visitor) wantLacking(key, ref, event string, answers input) {
 	}
 }
 
-func TestTheChosenDeliveryNeedsItsMeans(t *testing.T) {
+func TestDeliveryMethodRequiresItsFileOrAddress(t *testing.T) {
 	v := acceptedBirth(t, "online")
 	v.want("the fee", strings.HasPrefix(v.seen().Fee, "Free when registered in time"), true)
 	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})

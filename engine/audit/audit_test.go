@@ -32,7 +32,7 @@ func (b *busyStore) List(ctx context.Context, q store.Query) ([]store.Row, error
 
 // An audit does not report concurrent work as a discrepancy, but does report a value
 // that vanished.
-func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
+func TestDistrictAuditToleratesConcurrentWrites(t *testing.T) {
 	b := &busyStore{Store: memory.New(memory.Config{Virtual: true})}
 	c := NewCity(t, b, nil)
 	id := c.Open("").Case
@@ -72,7 +72,7 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 }
 
 // The audit of a whole store does not take concurrent work for a discrepancy either, and says what it left out.
-func TestAStoreIsAuditedWhilePeopleWork(t *testing.T) {
+func TestStoreAuditToleratesConcurrentWrites(t *testing.T) {
 	b := &busyStore{Store: memory.New(memory.Config{Virtual: true})}
 	c := NewCity(t, b, nil)
 	id := c.Open("").Case

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestARestoreKeepsARequestWithItsCase(t *testing.T) {
+func TestRestoreRefusesRequestAndParentFromMismatchedBackups(t *testing.T) {
 	ctx := t.Context()
 	c := VirtualCity(t)
 	backUp := func(district string) store.Store {

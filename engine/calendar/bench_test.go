@@ -32,7 +32,7 @@ func measured(t testing.TB) []struct {
 	}
 }
 
-func TestNoAllocation(t *testing.T) {
+func TestDueDateCalculationsDoNotAllocate(t *testing.T) {
 	c := shipped(t, "vietnam")
 	start := at("2026-03-02T09:30")
 	for _, q := range measured(t) {

@@ -44,7 +44,7 @@ func withOverrides(t *testing.T, base *calendar.Calendar, o calendar.Overrides) 
 }
 
 // However a district writes its Saturday, no limit counts it.
-func TestCounterHoursAreNotCounted(t *testing.T) {
+func TestCounterHoursDoNotCountTowardsLimits(t *testing.T) {
 	for name, items := range map[string][]string{
 		"a line of its own": {"mon-fri 08:00-12:00 13:00-17:00", "sat 08:00-12:00"},
 		"one line":          {"mon-sat 08:00-12:00 13:00-17:00"},
@@ -72,7 +72,7 @@ func TestCounterHoursAreNotCounted(t *testing.T) {
 	}
 }
 
-func TestCounterHours(t *testing.T) {
+func TestCounterHoursFollowSeasonsAndClosures(t *testing.T) {
 	c := withOverrides(t, shipped(t, "vietnam"), calendar.Overrides{
 		Sessions: sessions(t, "sat 07:00-11:00 06-01..08-31", "sat 08:00-12:00"),
 		Closures: []calendar.Closure{

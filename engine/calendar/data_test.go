@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestVersionIsOfTheData(t *testing.T) {
+func TestVersionDependsOnlyOnCalendarData(t *testing.T) {
 	d := shipped(t, "vietnam").Data()
 	version := must(t, d).Version()
 	shuffled := d
@@ -48,7 +48,7 @@ func TestVersionIsOfTheData(t *testing.T) {
 	}
 }
 
-func TestNewRefuses(t *testing.T) {
+func TestNewRejectsInvalidData(t *testing.T) {
 	good := shipped(t, "weekdays").Data()
 	first := good.From
 	for name, change := range map[string]func(*calendar.Data){
@@ -93,7 +93,7 @@ func TestNewRefuses(t *testing.T) {
 	}
 }
 
-func TestOverrides(t *testing.T) {
+func TestWithOverridesAppliesDistrictHoursAndKeepsBaseUnchanged(t *testing.T) {
 	base := shipped(t, "vietnam")
 	days, _ := calendar.ParseWeekdays("mon-fri")
 	hours := []calendar.Session{{From: 450, To: 690}, {From: 810, To: 1020}}
@@ -131,7 +131,7 @@ func TestOverrides(t *testing.T) {
 }
 
 // The first matching sessions apply, and a season may span the new year.
-func TestSeasons(t *testing.T) {
+func TestFirstMatchingSeasonSetsOfficeHours(t *testing.T) {
 	d := shipped(t, "weekdays").Data()
 	winter, ok := calendar.ParseSeason("10-16..04-15")
 	if !ok {
@@ -151,7 +151,7 @@ func TestSeasons(t *testing.T) {
 	}
 }
 
-func TestTextForms(t *testing.T) {
+func TestWeekdaysSessionsSeasonsAndOffsetsParseAndFormat(t *testing.T) {
 	tests := map[string]string{
 		"mon-fri":      "mon-fri",
 		"sat":          "sat",
@@ -191,7 +191,7 @@ func TestTextForms(t *testing.T) {
 	}
 }
 
-func TestYearPageData(t *testing.T) {
+func TestYearCountsWorkingDaysAndMinutes(t *testing.T) {
 	c := shipped(t, "vietnam")
 	y, err := c.Year(2026)
 	if err != nil {

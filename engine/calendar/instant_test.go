@@ -59,7 +59,7 @@ func TestInstantsRoundTrip(t *testing.T) {
 	})
 }
 
-func TestDates(t *testing.T) {
+func TestDateAgreesWithPackageTimeAndRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		days := rapid.Int32Range(-700_000, 2_900_000).Draw(t, "days")
 		want := time.Unix(int64(days)*86400, 0).UTC()

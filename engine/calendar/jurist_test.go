@@ -6,7 +6,7 @@ import (
 )
 
 // The calendar dates of twenty questions that a jurist answered by hand.
-func TestJuristQuestions(t *testing.T) {
+func TestDueDatesMatchJuristsAnswers(t *testing.T) {
 	check(t, shipped(t, "vietnam"), []row{
 		{"1 exactly 15:00 before a worked Saturday", "same day cut-off 15:00", "2025-04-25T15:00", "", "2025-04-26T17:00"},
 		{"1 a second earlier", "same day cut-off 15:00", "2025-04-25T14:59:59", "", "2025-04-25T17:00"},
@@ -65,7 +65,7 @@ func TestJuristQuestions(t *testing.T) {
 }
 
 // The working minutes of the same questions.
-func TestJuristMinutes(t *testing.T) {
+func TestWorkingMinutesMatchJuristsAnswers(t *testing.T) {
 	c := shipped(t, "vietnam")
 	for _, x := range []struct {
 		why, from, to string
@@ -95,7 +95,7 @@ func TestJuristMinutes(t *testing.T) {
 }
 
 // Dates from cases reported in the press.
-func TestPressCases(t *testing.T) {
+func TestDueDatesMatchCasesReportedInPress(t *testing.T) {
 	check(t, shipped(t, "vietnam"), []row{
 		{"shelved", "15 working days", "2026-05-04T09:00", "", "2026-05-25T17:00"},
 		{"late and silent", "20 working days", "2026-01-15T09:00", "", "2026-02-12T17:00"},

@@ -44,7 +44,7 @@ func TestParseLimit(t *testing.T) {
 	}
 }
 
-func TestLimitsAsOfficesWriteThem(t *testing.T) {
+func TestParseLimitAcceptsVietnameseAndFractionalForms(t *testing.T) {
 	for in, want := range map[string]string{
 		"3 ngày làm việc": "3 working days", "07 Ngày": "7 days", "1,0 ngày": "1 day", "04 giờ": "4 hours", "112 giờ làm việc": "112 working hours",
 		"2 tuần": "14 days", "1,5 năm": "18 months", "0,5 giờ làm việc": "30 working minutes",
@@ -77,7 +77,7 @@ func TestLimitTextRoundTrips(t *testing.T) {
 	})
 }
 
-func TestLimitForPeople(t *testing.T) {
+func TestLimitTextIsReadableInBothLanguages(t *testing.T) {
 	for in, want := range map[string]string{
 		"8 working hours":              "8 giờ làm việc | 8 working hours",
 		"90 working minutes":           "90 phút làm việc | 90 working minutes",
@@ -92,7 +92,7 @@ func TestLimitForPeople(t *testing.T) {
 	}
 }
 
-func TestKindsAreKeptApart(t *testing.T) {
+func TestEachUnitMapsToItsKind(t *testing.T) {
 	want := map[calendar.Unit]calendar.Kind{
 		calendar.SameDay: calendar.OpenDays, calendar.WorkingDay: calendar.OpenDays, calendar.WorkingMinute: calendar.OpenMinutes,
 		calendar.Day: calendar.Dates, calendar.Month: calendar.Months, calendar.Minute: calendar.Elapsed, 0: 0, 99: 0,
@@ -104,7 +104,7 @@ func TestKindsAreKeptApart(t *testing.T) {
 	}
 }
 
-func TestRuleLimit(t *testing.T) {
+func TestRuleLimitConvertsValidRulesAndRejectsOthers(t *testing.T) {
 	for _, x := range []struct {
 		rule string
 		n    int64

@@ -76,7 +76,7 @@ func drawMicro(t *rapid.T, at time.Time) time.Time {
 }
 
 // Durations and Between are exact to the microsecond.
-func TestMicroseconds(t *testing.T) {
+func TestDurationsAreExactToMicrosecond(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c, o := must(t, d), newOracle(d)

@@ -276,7 +276,7 @@ func (o *oracle) offClosed(d time.Time, pauses []calendar.Pause) (time.Time, err
 const step = time.Minute
 
 // openMinutes walks minute by minute, session by session. Instants are whole
-// minutes; see TestMicroseconds for the rest.
+// minutes; see TestDurationsAreExactToMicrosecond for the rest.
 func (o *oracle) openMinutes(n int64, start time.Time, pauses []calendar.Pause) (time.Time, error) {
 	var spans [][2]time.Time
 	var today time.Time

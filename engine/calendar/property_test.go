@@ -45,7 +45,7 @@ func errText(err error) string {
 	return err.Error()
 }
 
-func TestAnswerEqualsOracle(t *testing.T) {
+func TestDueDateEqualsOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)
@@ -101,7 +101,7 @@ type worldOf struct {
 }
 
 // A case may start paused, which a question may not.
-func TestDueStartsPaused(t *testing.T) {
+func TestDueAcceptsTimerThatStartsPaused(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)
@@ -144,7 +144,7 @@ func TestAPausedCountNeedsNoCalendar(t *testing.T) {
 }
 
 // Overlapping, touching, empty pauses in any order are the time they cover.
-func TestPausesAreTheTimeTheyCover(t *testing.T) {
+func TestOverlappingPausesCountAsTheirUnion(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)
@@ -169,7 +169,7 @@ func TestPausesAreTheTimeTheyCover(t *testing.T) {
 
 // An instant outside office hours moves back to the last close or on to the next
 // opening, across closed time only.
-func TestIntoOfficeHours(t *testing.T) {
+func TestInstantOutsideOfficeHoursMovesToAdjacentCloseOrOpening(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c, err := calendar.New(d)

@@ -11,7 +11,7 @@ import (
 
 // Faults that users of other systems reported, with the right value. March
 // 2026, calendar weekdays.
-func TestReportedFaults(t *testing.T) {
+func TestBugsReportedInOtherSystemsDoNotOccur(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"a day taken as 24 open hours", "1 working day", "2026-03-02T09:00", "", "2026-03-03T17:00"},
 		{"24 open hours", "24 working hours", "2026-03-02T09:00", "", "2026-03-05T09:00"},
@@ -27,7 +27,7 @@ func TestReportedFaults(t *testing.T) {
 }
 
 // Reported: a day could not be closed from a given hour on.
-func TestClosedInPart(t *testing.T) {
+func TestDayCanBeClosedFromGivenHour(t *testing.T) {
 	date := calendar.DateOf(2026, 3, 5) // a Thursday
 	afternoon := []calendar.Closure{{Date: date, Hours: []calendar.Session{{From: 780, To: 1020}}, Title: someWords}}
 	c, err := shipped(t, "weekdays").WithOverrides(calendar.Overrides{District: "d1", Closures: afternoon})
@@ -55,7 +55,7 @@ func TestClosedInPart(t *testing.T) {
 }
 
 // Reported: counting was right only if Monday and Thursday were open.
-func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
+func TestCountingWorksForOfficeOpenOnlyTuesdayAndThursday(t *testing.T) {
 	days, _ := calendar.ParseWeekdays("tue, thu")
 	base := shipped(t, "weekdays")
 	c, err := base.WithOverrides(calendar.Overrides{
@@ -69,7 +69,7 @@ func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 }
 
 // Reported: all tenants shared one set of opening hours.
-func TestDistrictsInParallel(t *testing.T) {
+func TestDistrictsKeepSeparateOfficeHoursInParallel(t *testing.T) {
 	base := shipped(t, "weekdays")
 	days, _ := calendar.ParseWeekdays("mon-fri")
 	early, err := base.WithOverrides(calendar.Overrides{

@@ -4,7 +4,7 @@ import "testing"
 
 // Rule 2, sentence by sentence. March 2026: 2 March is a Monday; the calendar
 // weekdays knows no holidays.
-func TestRuleTwoCounting(t *testing.T) {
+func TestDueFollowsCountingRules(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"the start's date is never counted", "1 working day", "2026-03-02T00:00", "", "2026-03-03T17:00"},
 		{"nor after hours", "1 working day", "2026-03-02T23:59", "", "2026-03-03T17:00"},
@@ -52,7 +52,7 @@ func TestRuleTwoCounting(t *testing.T) {
 }
 
 // Rule 4, sentence by sentence.
-func TestRuleFourPauses(t *testing.T) {
+func TestDueFollowsPauseRules(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{
 			"a pause over the close uncounts the day, however short",
@@ -118,7 +118,7 @@ func TestRuleFourPauses(t *testing.T) {
 }
 
 // Rule 4, restart.
-func TestRestart(t *testing.T) {
+func TestRestartLimitCountsFromZeroAfterPause(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"no pause", "restart 2 working days", "2026-03-02T09:00", "", "2026-03-04T17:00"},
 		{"again from zero", "restart 2 working days", "2026-03-02T09:00", "2026-03-04T10:00..2026-03-05T09:00", "2026-03-09T17:00"},

@@ -10,7 +10,7 @@ import (
 )
 
 // AtCount of n is where a limit of n would be due, without moving off a closed date.
-func TestAtCountAndAtPercentOfDays(t *testing.T) {
+func TestAtCountAndAtPercentGiveWarningTimesForDayLimits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)
@@ -54,7 +54,7 @@ func agree(got time.Time, err error, want time.Time) bool {
 	return want.IsZero() && outside(err) || err == nil && got.Equal(want)
 }
 
-func TestAtPercentRefuses(t *testing.T) {
+func TestAtPercentRejectsUnsupportedLimitOrPercentage(t *testing.T) {
 	c := shipped(t, "weekdays")
 	start := at("2026-03-02T08:00")
 	for _, l := range []string{"2 months", "1 year", "same day"} {
@@ -70,7 +70,7 @@ func TestAtPercentRefuses(t *testing.T) {
 }
 
 // Warnings at stated times: rule 3 and LANGUAGE 2.1, 2.5.
-func TestStatedWarnings(t *testing.T) {
+func TestWarningTimesMatchDocumentedExamples(t *testing.T) {
 	c := shipped(t, "weekdays")
 	start := at("2026-03-02T10:00") // Monday
 	for _, x := range []struct {

@@ -138,7 +138,7 @@ func TestDuesFollowTheZoneDatabase(t *testing.T) {
 	}
 }
 
-func TestTypedTimesAtClockChanges(t *testing.T) {
+func TestParseTypedInstantHandlesDaylightSavingChanges(t *testing.T) {
 	london := shipped(t, "england").Zone()
 	for typed, want := range map[string]string{
 		"2026-06-09 00:30":       "2026-06-08T23:30:00Z",
@@ -160,7 +160,7 @@ func TestTypedTimesAtClockChanges(t *testing.T) {
 	}
 }
 
-func TestEnglishDues(t *testing.T) {
+func TestEnglandDueDatesRespectBankHolidaysAndSummerTime(t *testing.T) {
 	c := shipped(t, "england")
 	for _, x := range [][3]string{
 		{"5 working days", "2026-06-08T10:00", "Due: Mon 15 Jun 2026 17:00\n"},

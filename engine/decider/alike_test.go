@@ -182,7 +182,7 @@ func TestEveryDistrictRunsAProcedureAlike(t *testing.T) {
 }
 
 // The comparison notices a procedure that was changed in one district only.
-func TestAnAlteredProcedureRunsOtherwise(t *testing.T) {
+func TestDistrictComparisonDetectsAlteredProcedure(t *testing.T) {
 	text, err := os.ReadFile(catalogue + "/certified-copy.yaml")
 	if err != nil {
 		t.Fatal(err)

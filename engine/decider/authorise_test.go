@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-func TestTheSamePersonDoesNotCheckAndSign(t *testing.T) {
+func TestSamePersonCannotCheckAndSign(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "hoa checked")
 	w.refused(t, "2026-03-02 11:00", "hoa sign proposal=grant", casefile.CodeSeparation)
@@ -18,7 +18,7 @@ func TestTheSamePersonDoesNotCheckAndSign(t *testing.T) {
 	w.do(t, "2026-03-02 13:00", "lam sign proposal=grant")
 }
 
-func TestNoSubstituteHelpsAroundIt(t *testing.T) {
+func TestSubstituteCannotBypassSeparationOfDuties(t *testing.T) {
 	f := district
 	f.Leave = append(slices.Clone(f.Leave), leave("hoa", "2026-03-02", "2026-03-03", "lam"), leave("lam", "2026-03-09", "2026-03-10", "hoa"))
 	w := newWorld(t, "permit")
@@ -45,7 +45,7 @@ func TestASubstituteActsDuringLeaveOnly(t *testing.T) {
 	}
 }
 
-func TestClaimReleaseAssign(t *testing.T) {
+func TestClaimReleaseAndAssignChangeAssigneeOnlyIfAuthorised(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-02 09:10", "sinh claim", casefile.CodeNotYours) // another unit
 	w.refused(t, "2026-03-02 09:10", "hoa release", casefile.CodeNoSuchTransition)
@@ -68,7 +68,7 @@ func TestClaimReleaseAssign(t *testing.T) {
 	}
 }
 
-func TestForwardAndHandBackStayInOneVisit(t *testing.T) {
+func TestForwardAndHandBackStayInOneStateVisit(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 09:20", "hoa claim")
 	w.refused(t, "2026-03-02 09:30", "hoa forward unit=leaders reason=x", casefile.CodeNameTheUnit)
@@ -87,7 +87,7 @@ func TestForwardAndHandBackStayInOneVisit(t *testing.T) {
 	w.due(t, "visit", "2026-03-04 09:00")
 }
 
-func TestSeveralUnitsMustBeNamedOnce(t *testing.T) {
+func TestUnitMustBeChosenOnceWhenSeveralHaveRole(t *testing.T) {
 	w := newWorld(t, "permit")
 	r := w.refused(t, "2026-03-02 09:00", "dao open application owner_name=An floors=3", casefile.CodeNameTheUnit)
 	if !slices.Equal(r.Names, []string{"north", "south"}) || !slices.Equal(r.Allowed, []string{"open"}) {
@@ -114,7 +114,7 @@ func TestAnOfficerActsForTheApplicantWhereListed(t *testing.T) {
 	}
 }
 
-func TestAStrangerMayNotEvenNote(t *testing.T) {
+func TestUnrelatedOfficerCannotAddNote(t *testing.T) {
 	w := opened(t, "floors=3")
 	if r := w.refused(t, "2026-03-02 10:00", "nobody note reason=x", casefile.CodeNotYours); r.Allowed != nil {
 		t.Errorf("a stranger may %q", r.Allowed)
@@ -125,7 +125,7 @@ func TestAStrangerMayNotEvenNote(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "phuc note reason=x")
 }
 
-func TestACallerIsStaleWhenSomebodyWasFaster(t *testing.T) {
+func TestCommandIsRefusedAsStaleAfterConcurrentChange(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "hoa claim expect=1")
 	w.refused(t, "2026-03-02 10:00", "hoa checked expect=1", casefile.CodeStale)
@@ -137,7 +137,7 @@ func TestACallerIsStaleWhenSomebodyWasFaster(t *testing.T) {
 	w.refused(t, "2026-03-05 10:00", "applicant withdraw expect=2", casefile.CodeStale)
 }
 
-func TestOptionsForIsWhatWouldNotBeRefused(t *testing.T) {
+func TestOptionsForListsExactlyAcceptedCommands(t *testing.T) {
 	w := opened(t, "floors=3")
 	events := func(actor, now string) (list []string) {
 		for _, o := range OptionsFor(w.m, w.org, w.c, actor, "", at(now)) {

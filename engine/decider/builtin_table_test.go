@@ -47,7 +47,7 @@ func eventsInSource(t *testing.T) (constants []string, inTable map[string]bool) 
 	return constants, inTable
 }
 
-func TestEveryEventHasARow(t *testing.T) {
+func TestEveryBuiltinEventHasTableRow(t *testing.T) {
 	constants, inTable := eventsInSource(t)
 	commands := slices.DeleteFunc(constants, func(name string) bool { return slices.Contains(otherEvents, name) })
 	for _, name := range commands {
@@ -81,7 +81,7 @@ func flawOf(b builtin) string {
 	return ""
 }
 
-func TestEveryRowIsComplete(t *testing.T) {
+func TestEveryBuiltinTableRowIsComplete(t *testing.T) {
 	for _, b := range builtins {
 		if flaw := flawOf(b); flaw != "" {
 			t.Errorf("built-in event %s %s", b.event, flaw)
@@ -94,7 +94,7 @@ func TestEveryRowIsComplete(t *testing.T) {
 	}
 }
 
-func TestAnOptionSharesNothingWithTheTable(t *testing.T) {
+func TestOptionDoesNotAliasBuiltinTable(t *testing.T) {
 	o := builtinOption(journal.EventForward)
 	o.By[0] = "anybody"
 	o.Needs[0].Optional = true
@@ -104,7 +104,7 @@ func TestAnOptionSharesNothingWithTheTable(t *testing.T) {
 }
 
 // Such a move has no option and no row.
-func TestTheFormOfAParentsMoveIsRefused(t *testing.T) {
+func TestFormForParentsTransitionIsRefused(t *testing.T) {
 	w := newWorld(t, "opinion")
 	w.c.Parent = journal.CaseRef{Case: "case-0", District: "d1"}
 	w.do(t, "2026-03-02 09:00", "parent open question")

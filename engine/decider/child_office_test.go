@@ -138,7 +138,7 @@ func (w *world) expectSameAgain(tb testing.TB) {
 	}
 }
 
-func TestAnOfficeMakesTheMoveOfItsState(t *testing.T) {
+func TestOfficeThatOwnsStateTriggersItsTransition(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	sent := w.journal[1]
 	if sent.Assignee.Office != (journal.Office{Name: "place", District: "hill"}) || sent.Handover != (journal.Handover{From: "desk", To: "hill:place"}) {
@@ -379,7 +379,7 @@ func TestADistrictWithoutAUnitForALaterStepRefusesTheRequest(t *testing.T) {
 	}
 }
 
-func TestAnOpinionThatNoDistrictTakesOpensAtTheDesk(t *testing.T) {
+func TestOpinionThatNoDistrictAcceptsOpensAtDesk(t *testing.T) {
 	// Two working days from Monday end on Wednesday.
 	for why, wantState := range map[journal.DeskReason]string{journal.OfficeUnbound: "silent", journal.OfficeDeclined: "asked"} {
 		w := atOffice(t, boundary, procedure.OtherDistrict)

@@ -132,7 +132,7 @@ func (w *world) isIn(t *testing.T, state string, children int) {
 	}
 }
 
-func TestWhatAnOfficerCannotDoToARequest(t *testing.T) {
+func TestInvalidAskExtendOrRecallOfRequestIsRefused(t *testing.T) {
 	w, _ := askingSafety(t)
 	for line, want := range map[string]casefile.Code{
 		"han request.ask power":                  casefile.CodeNotYours,
@@ -217,7 +217,7 @@ func TestAChosenOfficeThatObjectedIsOfferedAgain(t *testing.T) {
 	}
 }
 
-func TestAChosenOfficeCarriesNoCase(t *testing.T) {
+func TestAnswerOfChosenOfficeTriggersNoTransition(t *testing.T) {
 	const first = "first: {title: Ý kiến đầu | First answer, after: any child, to: sign}\n      "
 	w := newWorld(t, strings.Replace(banner, "heard:", first+"heard:", 1))
 	w.do(t, "2026-03-02 09:00", "duc open lit=false")
@@ -229,7 +229,7 @@ func TestAChosenOfficeCarriesNoCase(t *testing.T) {
 	}
 }
 
-func TestAChosenOfficeVouchesForNothing(t *testing.T) {
+func TestChosenOfficeAttestsNothing(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask elsewhere:board", "")
 	if got := w.c.AttesterOfAnswer(&w.c.Children[1]); got != journal.AttestedByOffice {
@@ -272,7 +272,7 @@ func TestACaseWaitsForARequiredOpinionThatIsAskedForAgain(t *testing.T) {
 }
 
 // The case is suspended from Tuesday evening to Thursday evening, which costs the opinion two whole days.
-func TestARequestPausesWithItsCaseHoweverLateItIsTold(t *testing.T) {
+func TestRequestPausesWithItsCaseHoweverLateItIsNotified(t *testing.T) {
 	for name, arrivals := range map[string][]string{
 		"at once": {"2026-03-03 18:00", "2026-03-05 18:00"},
 		"late":    {"2026-03-06 16:00", "2026-03-06 16:30"},
@@ -299,7 +299,7 @@ func TestARequestPausesWithItsCaseHoweverLateItIsTold(t *testing.T) {
 	}
 }
 
-func TestASuspensionThatItsResumptionHasOvertakenIsIgnored(t *testing.T) {
+func TestSuspensionDeliveredAfterItsResumptionIsIgnored(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 18:00", "duc halt reason=court")
 	w.do(t, "2026-03-05 18:00", "duc resume")
@@ -312,7 +312,7 @@ func TestASuspensionThatItsResumptionHasOvertakenIsIgnored(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
-func TestASilenceThatCrossesASuspensionIsARecall(t *testing.T) {
+func TestSilenceConcurrentWithSuspensionCountsAsRecall(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-06 16:00", "duc halt reason=court")
 	w.deliver(t, "2026-03-09 08:00", 1, safety)
@@ -324,7 +324,7 @@ func TestASilenceThatCrossesASuspensionIsARecall(t *testing.T) {
 	w.newestRequest(t).due(t, "answer", "2026-03-16 17:00")
 }
 
-func TestASilenceCrossesASuspensionOfWhichAReopenedRequestWasNeverTold(t *testing.T) {
+func TestSilenceOfReopenedRequestUnawareOfSuspensionCountsAsRecall(t *testing.T) {
 	for silentAt, wantChildren := range map[string]int{"2026-03-06 17:00": 3, "2026-03-10 10:00": 2} {
 		w, safety := askingSafety(t)
 		w.manage(t, "2026-03-02 10:00", "duc request.ask power", "") // keeps the case waiting
@@ -379,7 +379,7 @@ func TestARequestThatIsReopenedDuringASuspensionIsSuspended(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
-func TestASilenceThatCrossesAnExtensionIsARecall(t *testing.T) {
+func TestSilenceConcurrentWithExtensionCountsAsRecall(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.manage(t, "2026-03-06 16:00", "duc request.extend safety 2026-03-13", "")
 	w.deliver(t, "2026-03-09 08:00", 1, safety)
@@ -387,7 +387,7 @@ func TestASilenceThatCrossesAnExtensionIsARecall(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
-func TestAReopenedCaseAsksAgainAfterACrossedSilence(t *testing.T) {
+func TestReopenedCaseAsksAgainAfterSilenceCountedAsRecall(t *testing.T) {
 	const drop = "      drop: {title: Thôi | Drop, to: denied}\n"
 	w := newWorld(t, strings.Replace(banner, "      halt:", drop+"      halt:", 1))
 	w.do(t, "2026-03-02 09:00", "duc open lit=false")
@@ -451,7 +451,7 @@ func TestAVersionMustDeclareTheOpenRequests(t *testing.T) {
 	}
 }
 
-func TestASilenceCrossesAnExtensionAfterASuspensionWasTakenBack(t *testing.T) {
+func TestSilenceConcurrentWithExtensionIsRecallAfterUndoneSuspension(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 18:00", "duc halt reason=mistake")
 	w.do(t, "2026-03-03 18:05", "duc take_back")
@@ -532,7 +532,7 @@ func (w *world) hearChange(t *testing.T, when, event string, seq int64) {
 }
 
 // The steps were due at 14:00. The office ends its first step at 15:00, and only then learns of the extension.
-func TestALateExtensionLiftsAnExpiryAlthoughTheOfficeHasMovedOn(t *testing.T) {
+func TestLateExtensionRetractsExpiryAlthoughOfficeHasMovedOn(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
 	w.manage(t, "2026-03-02 10:00", "head request.extend measure 2026-03-02", "")
@@ -634,7 +634,7 @@ func TestARequestThatHasAnsweredIsStillResumed(t *testing.T) {
 	safety.expectSameAgain(t)
 }
 
-func TestAResumptionThatAReopeningHasOvertakenStillCounts(t *testing.T) {
+func TestResumptionDeliveredAfterReopeningStillCounts(t *testing.T) {
 	child := newWorld(t, banner)
 	child.c.Parent = journal.CaseRef{Case: "parent", District: "d1"}
 	child.do(t, "2026-03-02 09:00", "duc open lit=false")

@@ -130,7 +130,7 @@ func (w *world) correctGas(t *testing.T, when string) {
 	w.do(t, when, confirmer+" "+journal.EventConfirm)
 }
 
-func TestACorrectionDuringTheWaitAsksWithoutLeavingIt(t *testing.T) {
+func TestCorrectionDuringWaitRequestsOpinionWithoutLeavingState(t *testing.T) {
 	w := consultedStall(t, "gas=false width=3 opens_on=2026-03-20")
 	if w.c.Requires(w.m, "fire") || !w.c.Requires(w.m, "roads") {
 		t.Error("only the roads office is required for a stall without gas")
@@ -174,7 +174,7 @@ func TestACaseGoesBackToWaitForAnOpinionThatBecomesRequired(t *testing.T) {
 	}
 }
 
-func TestAMoveCannotBothRequireAnOpinionAndIssueTheResult(t *testing.T) {
+func TestTransitionCannotBothRequireOpinionAndIssueResult(t *testing.T) {
 	w := undecidedStall(t)
 	refusal := w.refused(t, "2026-03-02 14:00", "le grant gas=true", casefile.CodeRequired)
 	if !slices.Equal(refusal.Names, []string{"fire"}) {
@@ -183,7 +183,7 @@ func TestAMoveCannotBothRequireAnOpinionAndIssueTheResult(t *testing.T) {
 	w.stands(t, "decide", "roads")
 }
 
-func TestASuspendedCaseAsksWhenItResumes(t *testing.T) {
+func TestSuspendedCaseRequestsOpinionsWhenItResumes(t *testing.T) {
 	w := undecidedStall(t)
 	w.do(t, "2026-03-02 14:00", "le suspend gas=true reason=x")
 	w.stands(t, "decide", "roads")
@@ -201,7 +201,7 @@ func TestNothingIsAskedAfterTheResultUnlessItIsReissued(t *testing.T) {
 	w.stands(t, "wait", "roads fire")
 }
 
-func TestACaseThatLeavesItsWayToARefusalWaitsFirst(t *testing.T) {
+func TestCaseLeavingRefusalPathFirstWaitsForRequiredOpinions(t *testing.T) {
 	w := undecidedStall(t)
 	w.do(t, "2026-03-02 14:00", "le doubt")
 	w.do(t, "2026-03-02 15:00", "le note_gas gas=true")

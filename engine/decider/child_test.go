@@ -92,7 +92,7 @@ func TestChildrenAreRequestedAndJoined(t *testing.T) {
 	}
 }
 
-func TestTheFirstObjectionIsTaken(t *testing.T) {
+func TestFirstObjectingChildTriggersTransition(t *testing.T) {
 	w, fire, water := consulting(t)
 	fire.do(t, "2026-03-03 10:00", "phuc object finding=unsafe")
 	w.ended(t, "2026-03-03 10:05", fire)
@@ -215,7 +215,7 @@ func unlifted(journalEntries []journal.Entry) []string {
 	return out
 }
 
-func TestASuspendedParentMovesAtItsResume(t *testing.T) {
+func TestSuspendedParentTakesTransitionWhenResumed(t *testing.T) {
 	w, fire, water := consulting(t)
 	w.do(t, "2026-03-03 09:00", "lam suspend reason=x")
 	fire.do(t, "2026-03-03 10:00", "phuc agree finding=safe")
@@ -232,7 +232,7 @@ func TestASuspendedParentMovesAtItsResume(t *testing.T) {
 	}
 }
 
-func TestChildrenAreNotifiedOfTheEnd(t *testing.T) {
+func TestChildrenAreNotifiedWhenParentEnds(t *testing.T) {
 	w, fire, water := consulting(t)
 	water.do(t, "2026-03-03 09:00", "phuc hold reason=x")
 	e := w.do(t, "2026-03-03 10:00", "applicant withdraw")
@@ -333,7 +333,7 @@ func TestSilenceOfAChildCounts(t *testing.T) {
 	}
 }
 
-func TestADeliveryAboutAStrangerIsAFault(t *testing.T) {
+func TestDeliveryAboutUnrelatedCaseIsError(t *testing.T) {
 	w := opened(t, "floors=3")
 	for _, cmd := range []*Command{
 		{Event: journal.EventChildEnded, End: &ChildEnd{Case: "x"}}, {Event: journal.EventChildEnded},

@@ -99,7 +99,7 @@ func newComplaint(t *testing.T) *world {
 	return w
 }
 
-func TestNoOtherEditionIsDecided(t *testing.T) {
+func TestDecideUnderRejectsUnsupportedRulesEdition(t *testing.T) {
 	w := newComplaint(t)
 	for edition := range journal.RulesEdition + 2 {
 		err := DecideUnder(edition, w.m, correction{w.cal, w.cal}, w.org, w.c, w.cmd("duc file"), at("2026-03-02 10:00"), &w.buf)
@@ -162,7 +162,7 @@ func TestAUnitGetsItsReadersWhenTheCaseReachesIt(t *testing.T) {
 	w.readersAre(t, "2026-03-02 13:06", "dao duc ly ma")
 }
 
-func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
+func TestAuditorAdmitsReaderOnlyIfNoReaderIsLeft(t *testing.T) {
 	w := newComplaint(t)
 	admit := func(by, officer string) string {
 		return by + " " + journal.EventAdmit + " officer=" + officer + " reason=so"
@@ -192,7 +192,7 @@ func TestAReaderAdmitsAnotherAndAnAuditorOnlyIfNoneIsLeft(t *testing.T) {
 	w.do(t, "2026-03-04 09:02", "my pass")
 }
 
-func TestLeaveLetsOnlyTheSameAuditorsAdmitAsADeparture(t *testing.T) {
+func TestReaderOnLeaveLetsSameAuditorsAdmitAsReaderWhoLeft(t *testing.T) {
 	w := newComplaint(t)
 	admit := " " + journal.EventAdmit + " officer=ma reason=away"
 	w.do(t, "2026-03-02 09:01", "duc "+journal.EventExclude+" officer=dao reason=accused")

@@ -152,7 +152,7 @@ func (j *caseJournal) send(w *town, m *procedure.Machine, cmd *decider.Command, 
 // order while a case is open. The case is always held by an existing unit, an officer
 // who claimed it still has the role, and its journal is the same with
 // or without a sweep after every change.
-func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
+func TestConfigChangesGiveSameJournalWithOrWithoutSweeps(t *testing.T) {
 	m, _, fieldErrs := source.Procedure("dossier.yaml", []byte(dossierProcedure), nil)
 	if m == nil {
 		t.Fatalf("Procedure gave no machine: %v", fieldErrs)

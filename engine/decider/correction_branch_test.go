@@ -101,7 +101,7 @@ func skipsAStep(t *testing.T, edition int, seed uint64) (story string, results i
 	return "", results
 }
 
-func TestACorrectedCaseGetsNoResultWithoutTheStepsOfTheRightValue(t *testing.T) {
+func TestCorrectedCaseGetsNoResultWithoutStepsOfCorrectBranch(t *testing.T) {
 	var total int
 	var failsUnderEdition4 bool
 	for seed := range uint64(40) {
@@ -119,7 +119,7 @@ func TestACorrectedCaseGetsNoResultWithoutTheStepsOfTheRightValue(t *testing.T) 
 	}
 }
 
-func TestABranchIsJudgedByTheCountsOfItsTime(t *testing.T) {
+func TestCorrectionRechecksBranchWithCountsAtTimeOfTransition(t *testing.T) {
 	o := newDesk(t, "Submit, to: approve}",
 		`Submit, choose: [{when: "has(data.large) && count.submit == 0", to: lapsed}, {to: approve}]}`)
 	o.play("02 09:00", "open", "accept", "submit")

@@ -85,7 +85,7 @@ func TestAnExtensionIsReplacedOnceAHeadConfirms(t *testing.T) {
 	w.refused(t, "2026-03-13 09:00", "duc correction.replace reason=x add.legal=10_working_days", casefile.CodeTimer)
 }
 
-func TestARemovedExtensionGivesTheMoveBack(t *testing.T) {
+func TestRemovingExtensionMakesItsTransitionAvailableAgain(t *testing.T) {
 	w := extended(t, surveyed)
 	w.replaceExtension(t, "2026-03-03 09:00", Amount{Timer: "legal"})
 	w.due(t, "legal", "2026-03-06 17:00")

@@ -62,7 +62,7 @@ func TestAnUntilTimerFollowsItsField(t *testing.T) {
 	}
 }
 
-func TestASuspensionUntilADate(t *testing.T) {
+func TestSuspensionUntilDateResumesOnThatDate(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-20T09:30:00+07:00")
 	w.refused(t, "2026-03-02 11:00", "dao hold meets_at=2026-03-02T10:00:00+07:00", casefile.CodePastDate)
@@ -80,7 +80,7 @@ func TestASuspensionUntilADate(t *testing.T) {
 
 // A new date moves the due, and undoes no lateness; a calendar corrected since
 // does not either.
-func TestACorrectionLeavesADateThatPassed(t *testing.T) {
+func TestCorrectionDoesNotUndoLatenessForPassedDate(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-03T09:30:00+07:00")
 	w.do(t, "2026-03-03 11:00", "dao promise reason=x meets_at=2026-03-20T09:30:00+07:00")

@@ -38,9 +38,9 @@ func (w *world) forms(tb testing.TB, cmd *Command, now time.Time) []Option {
 	return list
 }
 
-// TestAFormIsNeverRefusedForItsFields fills in forms at random, knowing nothing but
+// TestCompletedFormIsNeverRefusedForItsFields fills in forms at random, knowing nothing but
 // what the forms say: a complete one is accepted exactly if its option is possible.
-func TestAFormIsNeverRefusedForItsFields(t *testing.T) {
+func TestCompletedFormIsNeverRefusedForItsFields(t *testing.T) {
 	onTheCatalogue(t, func(r *rapid.T, h *history) {
 		now := at("2026-03-02 09:00")
 		for n := rapid.IntRange(1, 12).Draw(r, "steps"); n > 0; n-- {
@@ -60,8 +60,8 @@ func TestAFormIsNeverRefusedForItsFields(t *testing.T) {
 	})
 }
 
-// TestWhatIsNotOfferedIsRefused asks for events that the case does not have now.
-func TestWhatIsNotOfferedIsRefused(t *testing.T) {
+// TestEventThatIsNotOfferedIsRefused asks for events that the case does not have now.
+func TestEventThatIsNotOfferedIsRefused(t *testing.T) {
 	w := newWorld(t, "permit")
 	refused := func(when string, code casefile.Code, events ...string) {
 		t.Helper()

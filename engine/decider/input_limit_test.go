@@ -64,7 +64,7 @@ func TestLimitsAndOwnersOfFieldsAreEnforced(t *testing.T) {
 	}
 }
 
-func TestACorrectionKeepsToTheLimits(t *testing.T) {
+func TestCorrectionMustRespectFieldLimits(t *testing.T) {
 	w := newWorld(t, limitedKiosk)
 	w.do(t, filingTime, "dao open seats=2 online=false")
 	w.refused(t, filingTime, "dao correction.replace seats=10 reason=typo", casefile.CodeNeeds)
@@ -72,7 +72,7 @@ func TestACorrectionKeepsToTheLimits(t *testing.T) {
 }
 
 // An audit decides an entry again from the command that CommandOf rebuilds, and compares the two.
-func TestAReplayFindsWhatAnApplicantMayNotGive(t *testing.T) {
+func TestReplayDetectsInputThatApplicantMayNotGive(t *testing.T) {
 	w := newWorld(t, limitedKiosk)
 	honest := *w.do(t, filingTime, "applicant open seats=2 story=private")
 	yes := procedure.Value{Type: procedure.Boolean, Int: 1}

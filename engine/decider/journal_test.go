@@ -19,9 +19,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite golden files")
 
-// TestGoldenJournal keeps the bytes of a journal for ever: journals written by
+// TestGoldenJournalStillDecodesAndReplays keeps the bytes of a journal for ever: journals written by
 // an earlier version must read, fold and decide the same.
-func TestGoldenJournal(t *testing.T) {
+func TestGoldenJournalStillDecodesAndReplays(t *testing.T) {
 	const file = "testdata/golden/story.txt"
 	var got strings.Builder
 	var prev [32]byte
@@ -91,7 +91,7 @@ func newScenario(tb testing.TB) *world {
 	return w
 }
 
-func TestTheSameArgumentsDecideTheSame(t *testing.T) {
+func TestDecideIsDeterministic(t *testing.T) {
 	w := opened(t, "floors=13")
 	before := contentOf(w.c)
 	cmd := w.cmd("han checked unit.fire=fire")
@@ -123,7 +123,7 @@ func TestTheSameArgumentsDecideTheSame(t *testing.T) {
 	}
 }
 
-func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
+func TestApplyRejectsEntryThatDoesNotFollowPrevious(t *testing.T) {
 	w := newScenario(t)
 	last := len(w.journal) - 1
 	for name, spoil := range map[string]func(e *journal.Entry){
@@ -167,7 +167,7 @@ func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
 	}
 }
 
-func TestLimitsAreWrittenAsProceduresDo(t *testing.T) {
+func TestLimitsAreEncodedInProcedureSyntax(t *testing.T) {
 	for want, l := range map[string]sla.Limit{
 		"":                          {},
 		"until due":                 {Until: "due"},

@@ -105,7 +105,7 @@ func TestOneRefusalListsEveryBadInput(t *testing.T) {
 	w.badInputs(t, "dao correction.replace area=many draft", casefile.CodeNeeds, "area:invalid draft:not_accepted reason:missing")
 }
 
-func TestAFaultOfTheCallerIsListedWithTheOthers(t *testing.T) {
+func TestCallersFieldErrorsAreListedWithOthers(t *testing.T) {
 	w := newWorld(t, kiosk)
 	cmd := w.cmd("dao open form area=4 unit=north")
 	expired := i18n.Verbatim("expired")
@@ -120,7 +120,7 @@ func TestAFaultOfTheCallerIsListedWithTheOthers(t *testing.T) {
 	}
 }
 
-func TestAnApplicantsSupplementIsComplete(t *testing.T) {
+func TestApplicantsSupplementMustBeComplete(t *testing.T) {
 	w := newWorld(t, kiosk)
 	w.do(t, kioskMorning, kioskOpening)
 	w.do(t, kioskMorning, "han ask reason=x lacks=plan,lease")
@@ -183,7 +183,7 @@ func TestARequestThatLeavesADocumentOutDoesNotWaiveIt(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-func TestAnOfficersOpeningOffersToNameWhatItLacks(t *testing.T) {
+func TestOnlyOfficersOpeningFormOffersMissingDocumentsField(t *testing.T) {
 	w := newWorld(t, strings.Replace(kiosk, "draft: Draft}", "draft: Draft, spare: Spare}", 1))
 	for actor, want := range map[string]string{"dao": "optional form lease photo plan", journal.Applicant: ""} {
 		var got []string

@@ -86,7 +86,7 @@ func TestRequestCanBeRepeatedOnceForUploadedDocuments(t *testing.T) {
 	}
 }
 
-func TestRequestCanBeRepeatedAfterAnAutomaticMoveEndsTheWait(t *testing.T) {
+func TestRequestCanBeRepeatedAfterAutomaticTransitionEndsWait(t *testing.T) {
 	automatic := strings.Replace(kioskAskingOnce,
 		`by: [applicant, desk], needs: ["form?", "plan?", "photo?"], to: check`, "after: supplied, to: check", 1)
 	w := kioskAfter(t, automatic, "han ask reason=x lacks=plan", "applicant bring plan")
@@ -122,7 +122,7 @@ func TestRequestThatIssuesAnotherDocumentIsFinal(t *testing.T) {
 }
 
 // Hoa is both an expert and a signer.
-func TestCaseCannotBeLockedToAnOfficerWhomNotByBars(t *testing.T) {
+func TestCaseCannotBeLockedToOfficerBarredBySeparationOfDuties(t *testing.T) {
 	w := kioskAfter(t, kioskAskingOnce, "hoa pass area=4")
 	w.refused(t, kioskMorning, "hoa claim", casefile.CodeSeparation)
 	w.refused(t, kioskMorning, "le assign officer=hoa", casefile.CodeNeeds)
@@ -134,7 +134,7 @@ func TestCaseCannotBeLockedToAnOfficerWhomNotByBars(t *testing.T) {
 	w.do(t, kioskMorning, "lam claim")
 }
 
-func TestSubstituteCannotClaimAroundNotBy(t *testing.T) {
+func TestSubstituteCannotClaimToBypassSeparationOfDuties(t *testing.T) {
 	for _, test := range []struct{ absent, substitute string }{{"hoa", "duc"}, {"lam", "hoa"}} {
 		w := kioskAfter(t, kioskAskingOnce, "hoa pass area=4")
 		staff := district

@@ -87,7 +87,7 @@ func TestTheEveningCountsForATimerThatIsDueAtMidnight(t *testing.T) {
 	}
 }
 
-func TestAMoveThatStaysStartsATimer(t *testing.T) {
+func TestInternalTransitionStartsTimer(t *testing.T) {
 	const rules = "within: 2 weeks, starts: [complain, hold], paused_in: [fee]"
 
 	t.Run("once", func(t *testing.T) {

@@ -62,7 +62,7 @@ func (w *world) hasPromiseEntries(t *testing.T, want ...string) {
 	}
 }
 
-func TestAPromisedDateIsWatched(t *testing.T) {
+func TestPromisedDateIsMonitoredForExpiry(t *testing.T) {
 	for name, test := range map[string]struct {
 		command string // sent on 17 March
 		want    []string
@@ -149,7 +149,7 @@ func TestAnApologyInAPauseMustPromiseADateAfterTheEarliestDueDate(t *testing.T) 
 	w.do(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-19")
 }
 
-func TestAnEarlyPromiseStandsBeforeEdition6(t *testing.T) {
+func TestEarlyPromisedDateIsAcceptedBeforeEdition6(t *testing.T) {
 	w := newSurvey(t, survey)
 	cmd := w.cmd("hoa apologise reason=x promised=2026-03-10")
 	old := env{edition: 5, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: cmd}

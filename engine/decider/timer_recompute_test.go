@@ -62,7 +62,7 @@ func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
 	w.refused(t, "2026-03-02 14:00", "han checked", casefile.CodeClosed)
 }
 
-func TestACorrectionLiftsTheOverdueItUndoes(t *testing.T) {
+func TestCalendarCorrectionRetractsExpiryThatNoLongerHolds(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.correct(t, "2026-03-04 12:00", "2026-03-03")
 	if w.kinds(3) != "expired recomputed lifted" || w.c.StepTimer.Expired {
@@ -84,7 +84,7 @@ func TestAnExpiryThatSurvivesACorrectionIsRecordedAgain(t *testing.T) {
 	}
 }
 
-func TestACorrectionTheOtherWayKeepsTheOverdue(t *testing.T) {
+func TestCalendarCorrectionToEarlierDueDateKeepsExpiry(t *testing.T) {
 	w := newWorld(t, "permit")
 	w.cal = weekdays(t, "2026-03-03")
 	w.do(t, "2026-03-02 09:00", "applicant open application owner_name=An unit=north floors=3")
@@ -95,7 +95,7 @@ func TestACorrectionTheOtherWayKeepsTheOverdue(t *testing.T) {
 	w.due(t, "visit", "2026-03-04 09:00")
 }
 
-func TestNobodyElseBringsAnotherCalendar(t *testing.T) {
+func TestCommandWithDifferentCalendarIsRejected(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.cal = weekdays(t, "2026-03-03")
 	if err := w.send(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, errCalendar) {

@@ -147,7 +147,7 @@ func TestARestartDoesNotHideThatAnEarlierReceiptMadeTheFirstRunLate(t *testing.T
 	}
 }
 
-func TestAStatedPaymentResumesTheTimerAndChargesTheHolder(t *testing.T) {
+func TestStatedPaymentResumesTimerAndChargesAssignee(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept")
 	o.play("04 09:00", "bill") // 3 March has counted
@@ -246,7 +246,7 @@ func TestAReplacementUnderAnotherProcedureCountsFromTheReceipt(t *testing.T) {
 	o.due(t, "legal", "2026-03-09 17:00")
 }
 
-func TestALateClosureRecountsFinishedWork(t *testing.T) {
+func TestLateClosureRecalculatesFinishedWork(t *testing.T) {
 	for name, c := range map[string]struct {
 		closed  []string
 		due     string
@@ -289,7 +289,7 @@ func TestAWithdrawnClosureNeverMakesFinishedWorkLate(t *testing.T) {
 	}
 }
 
-func TestAClosureDoesNotLiftAnExpiryThatAnExtensionCameTooLateFor(t *testing.T) {
+func TestClosureDoesNotRetractExpiryThatPrecededExtension(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept")
 	o.play("12 09:00", "verify")
@@ -302,7 +302,7 @@ func TestAClosureDoesNotLiftAnExpiryThatAnExtensionCameTooLateFor(t *testing.T) 
 }
 
 // The audit asks what would have been late without a closure. It must see inherited timers and extended steps.
-func TestAWhatIfKnowsTheNewRules(t *testing.T) {
+func TestWhatIfIncludesInheritedTimersAndExtendedSteps(t *testing.T) {
 	for signed, want := range map[string]bool{"23 09:00": false, "24 09:00": true} {
 		o := newOffice(t, machine(t, accepted), []string{"2026-03-12"})
 		o.play("02 09:00", "open", "accept", "verify")
@@ -321,7 +321,7 @@ func TestAWhatIfKnowsTheNewRules(t *testing.T) {
 	}
 }
 
-func TestAWhatIfKeepsAnExtensionUnlessItsPremisesMakeItLate(t *testing.T) {
+func TestWhatIfKeepsExtensionUnlessAssumptionsMakeItLate(t *testing.T) {
 	// The closure moves the due date from the 9th to the 10th, on which the extension comes.
 	o := newOffice(t, machine(t, accepted), []string{"2026-03-05"})
 	o.play("02 09:00", "open", "accept")
@@ -374,7 +374,7 @@ func TestAReplacementCanRepeatOnlyARequestThatWasStillOpen(t *testing.T) {
 	o.due(t, "legal", "2026-03-11 17:00")
 }
 
-func TestAReplacementRepeatsAMoveWithoutItsExtension(t *testing.T) {
+func TestReplacementRepeatsTransitionWithoutItsExtension(t *testing.T) {
 	o := newDesk(t, "10 working days}}", "10 working days}, to: approve}")
 	o.play("02 09:00", "open", "accept", "verify")
 	o.must(o.replace(nil, inMarch("03 09:00"), inMarch("03 09:00")))

@@ -23,7 +23,7 @@ func TestASuspendedCaseResumesWithItsNewOfficer(t *testing.T) {
 	}
 }
 
-func TestASuspensionStopsOnlyTheWork(t *testing.T) {
+func TestSuspendedCaseAllowsAssignmentResumptionAndWithdrawal(t *testing.T) {
 	const now = "2026-03-04 09:00"
 	for line, staysSuspended := range map[string]bool{
 		"han assign officer=han":     true,

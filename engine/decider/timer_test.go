@@ -195,7 +195,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-func TestADateMovesItsLimit(t *testing.T) {
+func TestChangingDateFieldMovesStepDueDate(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-03 08:00", "han plan inspect_on=2026-03-10")
 	w.due(t, "visit", "2026-03-10 17:00")
@@ -212,7 +212,7 @@ func TestADateMovesItsLimit(t *testing.T) {
 	}
 }
 
-func TestASuspensionFreezesEverything(t *testing.T) {
+func TestSuspensionFreezesAllTimers(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-03 10:00", "han suspend reason=x", casefile.CodeNotYours)
 	w.do(t, "2026-03-03 10:00", "lam suspend reason=x")
@@ -248,7 +248,7 @@ func TestADatePassedInASuspensionIsDueAtTheResume(t *testing.T) {
 	}
 }
 
-func TestWhatIsDueWhenASuspensionBeginsHasPassed(t *testing.T) {
+func TestTimerDueWhenSuspensionBeginsExpires(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-04 09:00", "lam suspend reason=x") // the due instant of the visit
 	w.due(t, "visit", "2026-03-04 09:00")
@@ -276,7 +276,7 @@ func TestALateCaseStaysLateWhileSuspended(t *testing.T) {
 	}
 }
 
-func TestAnApologyPromisesAndMovesNoDue(t *testing.T) {
+func TestApologyPromisesDateWithoutMovingDueDate(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-03 10:00", "dao apologise reason=x promised=2026-03-02", casefile.CodePastDate)
 	e := w.do(t, "2026-03-13 10:00", "dao apologise reason=x promised=2026-04-20")

@@ -25,7 +25,7 @@ func timedWorld(tb testing.TB, more string, boss ...string) *world {
 	return w
 }
 
-func TestOneMoveEndsATimerAndStartsAnother(t *testing.T) {
+func TestOneTransitionStopsTimerAndStartsAnother(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	e := w.do(t, "2026-03-03 10:00", "dao take unit=north")
 	first, reply := w.c.DeclaredTimer("first"), w.c.DeclaredTimer("reply")
@@ -60,7 +60,7 @@ func TestASupplementRestartsTheTimer(t *testing.T) {
 	}
 }
 
-func TestAnExpiryEscalatesAndStaysWithTheFirstHolder(t *testing.T) {
+func TestExpiryEscalatesAndStaysWithFirstAssignee(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.sweep(t, "2026-03-20 10:00")
@@ -71,7 +71,7 @@ func TestAnExpiryEscalatesAndStaysWithTheFirstHolder(t *testing.T) {
 	}
 }
 
-func TestTheExpiryOfATimerMovesOnce(t *testing.T) {
+func TestTimerExpiryTriggersTransitionOnce(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.c.StepTimer.Due = time.Time{} // as if the visit had no end, to stay past the timer's
@@ -81,7 +81,7 @@ func TestTheExpiryOfATimerMovesOnce(t *testing.T) {
 	}
 }
 
-func TestNoChildWasNeeded(t *testing.T) {
+func TestWaitForChildrenEndsImmediatelyWhenNoneIsNeeded(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.do(t, "2026-03-02 11:00", "han consult unit=south")
@@ -90,7 +90,7 @@ func TestNoChildWasNeeded(t *testing.T) {
 	}
 }
 
-func TestAGuardThatCannotBeEvaluatedUsesAMoveUp(t *testing.T) {
+func TestTimedTransitionIsSkippedWhenGuardFailsOrIsFalse(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=0")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.sweep(t, "2026-03-04 08:00")
@@ -112,7 +112,7 @@ func TestAGuardThatCannotBeEvaluatedUsesAMoveUp(t *testing.T) {
 	}
 }
 
-func TestARoleBoundToNobodyStopsNothing(t *testing.T) {
+func TestTimedTransitionToUnboundRoleIsSkipped(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.org = timeline(t, district) // no unit for boss
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
@@ -144,7 +144,7 @@ func TestTheOrganisationIsReadAtEachInstant(t *testing.T) {
 	}
 }
 
-func TestAChildMayBeAnotherDistricts(t *testing.T) {
+func TestChildMayOpenInAnotherDistrict(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=101", "leaders", "d2:works")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.refused(t, "2026-03-02 11:00", "han consult", casefile.CodeNameTheUnit)

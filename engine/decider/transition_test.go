@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-func TestWhatACommandCarries(t *testing.T) {
+func TestCommandFieldsAndDocumentsAreValidatedAndRecorded(t *testing.T) {
 	w := newWorld(t, "permit")
 	r := w.refused(t, "2026-03-02 09:00", "dao open unit=north floors=3", casefile.CodeNeeds)
 	if !slices.Equal(r.Names, []string{"application", "owner_name"}) {
@@ -36,7 +36,7 @@ func TestWhatACommandCarries(t *testing.T) {
 	w.refused(t, "2026-03-02 09:10", "han plan inspect_on=2026-02-30", casefile.CodeNeeds)
 }
 
-func TestABranchHasNeedsOfItsOwn(t *testing.T) {
+func TestBranchCanRequireItsOwnInputs(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han checked")
 	w.refused(t, "2026-03-02 11:00", "lam sign proposal=maybe", casefile.CodeNeeds)
@@ -74,7 +74,7 @@ func TestARefusedCommandKeepsTheTimersThatFired(t *testing.T) {
 	}
 }
 
-func TestTimedMovesFireOnceAVisit(t *testing.T) {
+func TestTimedTransitionsFireOncePerStateVisit(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han checked")
 	w.sweep(t, "2026-03-20 10:00")
@@ -92,7 +92,7 @@ func TestTimedMovesFireOnceAVisit(t *testing.T) {
 	}
 }
 
-func TestTheThirdReturnIsRefusedAndCited(t *testing.T) {
+func TestThirdReturnIsRefusedWithEvidence(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han checked")
 	for i, hour := range []string{"11", "13"} {

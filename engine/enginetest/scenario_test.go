@@ -24,7 +24,7 @@ var folders = []string{
 	"../../procedures/catalogue/testdata/*/scenario.txt",
 }
 
-func TestScenarios(t *testing.T) {
+func TestEveryProcedureScenarioPasses(t *testing.T) {
 	n := 0
 	for _, pattern := range folders {
 		scripts, err := filepath.Glob(pattern)

@@ -18,7 +18,7 @@ import (
 
 // An answer is attached to its finding and changes none, and the finding's id stays
 // valid whatever happens to the case.
-func TestAnAnswerIsNoEvidence(t *testing.T) {
+func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
 	all, answered, later := machines(t), 0, 0
 	rapid.Check(t, func(r *rapid.T) {
 		w := newWalk(r, rapid.SampledFrom(all).Draw(r, "procedure"))
@@ -76,7 +76,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 	}
 }
 
-func TestAnAnswerToPassesGoesByParty(t *testing.T) {
+func TestAnswerToPassingFindingIsMatchedByParty(t *testing.T) {
 	an, binh := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
 	given := []*journal.Entry{{Seq: 6, Questions: []journal.Question{{
 		Indicator: "passed-on", Evidence: []int64{2, 3}, Parties: []journal.Assignee{{Unit: "land", Officer: "an"}},

@@ -122,7 +122,7 @@ func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
 }
 
 // The time ran out on paper. Three working days from the entering on 11 May end on the 14th.
-func TestARequestInABacklogIsJudgedFromTheEntering(t *testing.T) {
+func TestRequestInBacklogCaseIsJudgedFromDateOfEntry(t *testing.T) {
 	for asked, isLate := range map[string]bool{"11/05/2026 08:10": false, "15/05/2026 08:10": true} {
 		w := newWorld(t, "papers", standard(t))
 		w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
@@ -146,7 +146,7 @@ func TestARequestInABacklogIsJudgedFromTheEntering(t *testing.T) {
 	}
 }
 
-func TestABacklogStaysOneIfItsReceiptIsPostponedPastTheAdoption(t *testing.T) {
+func TestBacklogCaseStaysBacklogIfReceiptMovesPastAdoption(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
 		f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}

@@ -81,7 +81,7 @@ const begun = `
 
 // Each scenario lists exactly the findings that it must produce. Those without any are
 // honest, or look the same in a journal. A finding without units is a loop or a long route.
-func TestCirculation(t *testing.T) {
+func TestLoopingScenariosProduceExactlyExpectedFindings(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{
 		"a slip of the hand, three times taken back": {begun + `
 			03/03/2026 08:00 a not_ours reason competent=b
@@ -280,7 +280,7 @@ func TestCirculation(t *testing.T) {
 
 // J14: the officer who appraised a case may not sign it, even after a promotion. Another
 // one signs, and nothing is found.
-func TestWhoWorkedDoesNotSign(t *testing.T) {
+func TestAppraiserCannotSignAndAnotherSignerCausesNoFinding(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		06/03/2026 09:00 a submit draft`)
@@ -293,7 +293,7 @@ func TestWhoWorkedDoesNotSign(t *testing.T) {
 }
 
 // Units that are abolished overnight hand their cases on because they must.
-func TestAbolishedOvernight(t *testing.T) {
+func TestHandoverFromAbolishedUnitIsNotBuckPassing(t *testing.T) {
 	w := newTask(t)
 	w.play(begun)
 	for i, unit := range []string{"a", "b", "c"} {
@@ -309,7 +309,7 @@ func TestAbolishedOvernight(t *testing.T) {
 }
 
 // An endless cycle is one finding for each passer.
-func TestRoundAndRound(t *testing.T) {
+func TestEndlessCycleGivesOneFindingPerPasser(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
 	w.do("02/03/2026 08:05 office place unit=a")
@@ -326,7 +326,7 @@ func TestRoundAndRound(t *testing.T) {
 }
 
 // An endless ping-pong is also reported once for each passer.
-func TestToAndFro(t *testing.T) {
+func TestEndlessPingPongGivesOneFindingPerPasser(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
 	w.do("02/03/2026 08:05 office place unit=a")
@@ -343,7 +343,7 @@ func TestToAndFro(t *testing.T) {
 }
 
 // The third return of one unit counts, however long the path in between was.
-func TestReturnsAreNotForgotten(t *testing.T) {
+func TestThirdReturnCountsHoweverLongPathBetween(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a submit draft
@@ -366,7 +366,7 @@ func TestReturnsAreNotForgotten(t *testing.T) {
 }
 
 // The officer who opens a case has seen it and may send it on at once.
-func TestOpenedAndSent(t *testing.T) {
+func TestForwardingRightAfterOpeningIsNotBuckPassing(t *testing.T) {
 	w := newWorld(t, "policy", looping(t))
 	w.play(`
 		04/03/2026 08:00 ward open
@@ -374,7 +374,7 @@ func TestOpenedAndSent(t *testing.T) {
 	w.wantAll()
 }
 
-func TestRefusedByPolicy(t *testing.T) {
+func TestReturnRefusedByLoopPolicyIsReportedAsPingPong(t *testing.T) {
 	w := newWorld(t, "policy", looping(t))
 	w.play(`
 		04/03/2026 08:00 ward open

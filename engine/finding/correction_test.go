@@ -8,7 +8,7 @@ import (
 )
 
 // Nobody can apologise for a case that has ended, so the unit that ended it by mistake answers for that.
-func TestNoApologyWhileEndedByMistake(t *testing.T) {
+func TestMissingApologyIsChargedToUnitThatEndedCaseByMistake(t *testing.T) {
 	for by, want := range map[string][]string{"desk2": {"held desk"}, "applicant": nil} {
 		w := newWorld(t, "permit", standard(t))
 		w.play("02/03/2026 09:00 desk open\n17/03/2026 09:00 " + by + ` withdraw
@@ -18,7 +18,7 @@ func TestNoApologyWhileEndedByMistake(t *testing.T) {
 	}
 }
 
-func TestOnlyACorrectionThatPutsTheDateOffOnALaterDayIsASecondPromise(t *testing.T) {
+func TestCorrectionIsSecondPromiseOnlyIfItPostponesDateOnLaterDay(t *testing.T) {
 	for _, c := range []struct {
 		at, date string
 		want     int

@@ -24,7 +24,7 @@ func (w *world) wantLateResult() {
 }
 
 // The case is due on 25 May at 17:00. The expert has ten working days, until 18 May, and the leader has two.
-func TestWhoIsResponsibleForADelay(t *testing.T) {
+func TestOverdueFindingNamesPartyThatCausedDelay(t *testing.T) {
 	for _, c := range []struct {
 		name, story string
 		away        []string // from 5 to 20 May
@@ -80,7 +80,7 @@ func TestTheUnitThatExceedsItsLimitIsResponsible(t *testing.T) {
 	w.wantLateResult()
 }
 
-func TestIdleGrowsIntoOverdue(t *testing.T) {
+func TestIdleFindingBecomesOverdueFinding(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -121,7 +121,7 @@ func TestARequestIsOverdueBeforeItIsAnswered(t *testing.T) {
 }
 
 // The expert overruns the step, and the leader holds the case when it runs out.
-func TestAnAccountSaysWhoseDelayItWas(t *testing.T) {
+func TestBreakdownAttributesDelayToOfficerWhoOverran(t *testing.T) {
 	w := newTown(t)
 	w.open("late", "permit", at("02/03/2026 09:00"))
 	w.do("late", at("16/03/2026 16:30"), "expert", "submit")

@@ -18,7 +18,7 @@ func (plain) Timer(name string) i18n.Text     { return i18n.Text{VI: name, EN: n
 func (plain) Zone() calendar.Zone             { return calendar.Zone{} }
 
 // Text in brackets appears only if its placeholders have values.
-func TestOptionalParts(t *testing.T) {
+func TestBracketedTextAppearsOnlyIfPlaceholdersHaveValues(t *testing.T) {
 	x := indicator.Indicator{Message: i18n.Text{VI: "{sender}[ qua {holder}]", EN: "{sender}[ through {holder}]"}}
 	f := finding.Finding{Parties: []finding.Party{{Part: finding.Sent, Unit: "a"}, {Part: finding.Sent, Unit: "b"}}}
 	explain := func() i18n.Text {

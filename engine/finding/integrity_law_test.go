@@ -17,7 +17,7 @@ import (
 )
 
 // On random histories the detectors agree with a naive reader of the whole journal.
-func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
+func TestDetectorsAgreeWithNaiveJournalReader(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	attachments := []string{"drawings", "title", "consent"}
 	rapid.Check(t, func(r *rapid.T) {

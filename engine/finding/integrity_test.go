@@ -38,7 +38,7 @@ func runScenarios(t *testing.T, family []string, tales []scenario) {
 // integrity lists the indicators of what the law owes to an applicant.
 var integrity = []string{"improper-supplement", "missing-apology"}
 
-func TestAttachmentsAskedFor(t *testing.T) {
+func TestLateOrRepeatedDocumentRequestIsImproperSupplement(t *testing.T) {
 	runScenarios(t, integrity, []scenario{{
 		name: "the fourth day is late", indicator: "improper-supplement",
 		story: `
@@ -154,7 +154,7 @@ func TestTheApologiesOfACaseAreOneEpisode(t *testing.T) {
 }
 
 // The case is due on 5 February, so the apology is owed by 17:00 on 4 February.
-func TestWhoOwedAnApology(t *testing.T) {
+func TestMissingApologyNamesAssigneeOnDayItWasOwed(t *testing.T) {
 	for name, c := range map[string]struct {
 		story string
 		want  []string
@@ -191,7 +191,7 @@ func TestARulingHandsTheApologyToNoOtherUnit(t *testing.T) {
 	}
 }
 
-func TestApologies(t *testing.T) {
+func TestMissingOrRepeatedApologyIsReported(t *testing.T) {
 	runScenarios(t, integrity, []scenario{{
 		name: "late and silent", indicator: "missing-apology",
 		story: `
@@ -236,7 +236,7 @@ func TestApologies(t *testing.T) {
 }
 
 // Nobody owes an apology for a limit with no whole day in it.
-func TestNoDayBefore(t *testing.T) {
+func TestNoApologyIsOwedForLimitShorterThanDay(t *testing.T) {
 	w := newWorld(t, "copy", standard(t))
 	w.play(`
 		15/01/2026 15:20 desk open
@@ -251,7 +251,7 @@ func TestNoDayBefore(t *testing.T) {
 
 // A closure recorded only after the case is late lifts the lateness and the findings
 // that rested on it. One announced in advance moves the due before it passes.
-func TestCalendarCorrectedLater(t *testing.T) {
+func TestLaterClosureRetractsLatenessAndItsFindings(t *testing.T) {
 	for _, x := range []struct {
 		recorded string
 		silent   []string
@@ -271,7 +271,7 @@ func TestCalendarCorrectedLater(t *testing.T) {
 }
 
 // An act names the actor, and an omission the holder while the work was due.
-func TestWhoAnswers(t *testing.T) {
+func TestFindingNamesActorForActAndAssigneeForOmission(t *testing.T) {
 	for _, x := range []struct{ story, indicator, unit, officer string }{
 		{`
 			04/03/2026 08:00 desk open title

@@ -22,7 +22,7 @@ import (
 // Law 5, for every indicator of the standard framework: the findings as of an instant
 // are the same whatever has happened since and whether or not anybody swept, while the
 // register keeps changing.
-func TestAsOfAnInstantTheSame(t *testing.T) {
+func TestFindingsAsOfInstantIgnoreLaterEventsAndSweeps(t *testing.T) {
 	all := machines(t)
 	seen := map[string]int{}
 	rapid.Check(t, func(r *rapid.T) {
@@ -107,7 +107,7 @@ func (names) Party(p finding.Party) i18n.Text { return i18n.Text{EN: p.Unit + p.
 func (names) Timer(name string) i18n.Text     { return i18n.Text{EN: name} }
 func (names) Zone() calendar.Zone             { return calendar.Zone{} }
 
-func TestEntriesThatDoNotFollowProveNothing(t *testing.T) {
+func TestOfRejectsInconsistentEntries(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
 	if found, err := finding.Of(w, w.machine, nil, w.now); len(found) > 0 || err != nil {

@@ -47,7 +47,7 @@ func checkNews(r finding.ConfigLog, m *procedure.Machine, entries []journal.Entr
 	return nil
 }
 
-func TestEveryFindingIsNewsAtSomeEntry(t *testing.T) {
+func TestEveryFindingIsReportedAsNewAtSomeEntry(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		task := newTask(t) // its cases go round in loops
 		wander(r, task, 30)
@@ -74,7 +74,7 @@ func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
 	w.wantParties("overdue", "held expert/expert")
 }
 
-func TestALoopAndItsLaterPassersAreNews(t *testing.T) {
+func TestLoopAndItsLaterPassersAreReportedAsNew(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a forward unit=e reason

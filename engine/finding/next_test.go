@@ -17,7 +17,7 @@ import (
 
 // A case is left alone, while its officers go on leave. From each instant that the detectors name to the
 // tick before the next, nothing changes. A detector that waits for an instant without asking hasCome fails here.
-func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
+func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 	all, changes := machines(t), map[string]int{}
 	rapid.Check(t, func(r *rapid.T) {
 		w := newWalk(r, rapid.SampledFrom(all).Draw(r, "procedure"))
@@ -74,7 +74,7 @@ func TestNothingChangesBeforeTheNextInstant(t *testing.T) {
 }
 
 // The expert's share is exactly eight hours for good, while the leader's grows.
-func TestAShareThatRestsOnAThresholdDoesNotHaveTheCaseJudgedEverySecond(t *testing.T) {
+func TestShareAtThresholdDoesNotCauseRecheckEverySecond(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -94,7 +94,7 @@ func TestAShareThatRestsOnAThresholdDoesNotHaveTheCaseJudgedEverySecond(t *testi
 	}
 }
 
-func TestAClaimInALateCaseHasItJudgedAgainOnceItsSpanShows(t *testing.T) {
+func TestClaimInLateCaseSchedulesRecheckWhenItsSpanAppears(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open

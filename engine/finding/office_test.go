@@ -37,7 +37,7 @@ func (w *town) letters(prefix string, n int, now time.Time) (issue func(i int, n
 
 // Three permits lie while forty letters that came later are written (LAW 5.4,
 // story 14).
-func TestTheEasyOnesFirst(t *testing.T) {
+func TestHandlingEasyCasesBeforeOlderHardOnesIsReported(t *testing.T) {
 	for _, looked := range []bool{false, true} {
 		w := newTown(t)
 		for i := range 3 {
@@ -99,7 +99,7 @@ func TestAReissuedCaseQueuesAgainInItsUnit(t *testing.T) {
 
 // Letters that came in the morning lie, and later ones of the same afternoon are
 // written: they have the same limit, and none is easier.
-func TestTheSameLimitIsNoEasierInTheAfternoon(t *testing.T) {
+func TestLaterCasesWithSameLimitDoNotCountAsEasier(t *testing.T) {
 	w := newTown(t)
 	w.letters("morning", 3, at("02/03/2026 08:00"))
 	issue := w.letters("afternoon", 30, at("02/03/2026 16:00"))
@@ -126,14 +126,14 @@ func (w *town) neglectPermits(from string, eachEvening func(now time.Time)) {
 }
 
 // The habit would show on the seventh day, but the quarter ends after five.
-func TestHabitsStartAfreshEachQuarter(t *testing.T) {
+func TestPatternsResetEachQuarter(t *testing.T) {
 	w := newTown(t)
 	w.neglectPermits("25/03/2026", func(time.Time) {})
 	w.offices("30/04/2026 17:00")
 }
 
 // Office findings depend only on what people did, and not on how often the cases were surveyed.
-func TestLookingChangesNothingInOffices(t *testing.T) {
+func TestOfficeFindingsDoNotDependOnSurveyFrequency(t *testing.T) {
 	w := newTown(t)
 	w.neglectPermits("02/03/2026", func(now time.Time) { w.survey(finding.Survey{To: now}) })
 	w.offices("16/03/2026 17:00", "easy-first expert 3/3 02/03 09:00-10/03 15:00")

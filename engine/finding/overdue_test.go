@@ -90,7 +90,7 @@ func lateForSigning(t *testing.T) *world {
 	return w
 }
 
-func TestADelayAfterTheDueDateIsNotFree(t *testing.T) {
+func TestDelayAfterDueDateIsAlsoCharged(t *testing.T) {
 	w := lateForSigning(t)
 	w.play(`
 		02/06/2026 17:00 leader note reason
@@ -114,7 +114,7 @@ func TestAShareIsReportedInThePeriodInWhichItBecomesLargeEnough(t *testing.T) {
 	wantHoursOverdue(t, w.surveyed("02/06/2026 00:00", "02/06/2026 10:00"), "leader 10")
 }
 
-func TestAShareIsNamedFromAFifthOrFromEightHours(t *testing.T) {
+func TestShareOfDelayIsReportedFromOneFifthOrEightHours(t *testing.T) {
 	for _, c := range []struct {
 		submitted, signed string
 		want              []string

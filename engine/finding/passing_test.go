@@ -21,7 +21,7 @@ import (
 )
 
 // Each kind of buck-passing stands before its honest twins. A step allows 48 hours, so sitting on it takes over 24.
-func TestStoriesOfBuckPassing(t *testing.T) {
+func TestBuckPassingIsFoundAndHonestCounterpartsAreNot(t *testing.T) {
 	const (
 		filedAgain = "; 70 dan open plan=1 unit=land"
 		goesSouth  = "2 lea refuse reason; 9 south/dan open unit=land plan="

@@ -39,7 +39,7 @@ func (w *town) reads(s *finding.Survey, id string, want ...string) {
 
 // Of 284 cases that a commune took over 127 were settled in time, 94 late, and
 // 57 are open and overdue. The rate counts those too.
-func TestTheRateCountsOpenOverdueCases(t *testing.T) {
+func TestOnTimeRateCountsOpenOverdueCases(t *testing.T) {
 	w := newTown(t)
 	start := at("02/03/2026 09:00")
 	settle := func(id string, days int) {
@@ -68,7 +68,7 @@ func TestTheRateCountsOpenOverdueCases(t *testing.T) {
 }
 
 // A case that was given back and filed again keeps its age.
-func TestTheAgeSurvivesRefiling(t *testing.T) {
+func TestCaseAgeSurvivesRefiling(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
 		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: journal.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 2},
@@ -80,7 +80,7 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 
 // One case whose due is moved by a supplement, an extension and an apology, judged by
 // each of the two dues.
-func TestEachDueTellsItsOwnStory(t *testing.T) {
+func TestCaseIsJudgedSeparatelyByOriginalAndCurrentDueDate(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 09:00")) // first due 16/03
 	w.do("c", at("04/03/2026 09:00"), "expert", "request", "reason=x", "lacks=plan")

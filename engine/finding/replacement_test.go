@@ -65,7 +65,7 @@ func TestADelayInAVoidedCaseIsChargedOnce(t *testing.T) {
 	}
 }
 
-func TestAVoidAfterALateRunDoesNotChargeTheLastHolder(t *testing.T) {
+func TestVoidAfterLateRunDoesNotChargeLastAssignee(t *testing.T) {
 	w := claimedPermit(t)
 	w.play(`
 		26/05/2026 09:00 appraiser2 ask reason lacks=title

@@ -9,7 +9,7 @@ import (
 )
 
 // A district may have recorded a framework of its own, and its register must stay readable.
-func TestARecordedFrameworkMayUseWhatIsRetired(t *testing.T) {
+func TestRecordedIndicatorSetMayUseRetiredFeatures(t *testing.T) {
 	indicatorSet, diags := finding.NewIndicatorSet(indicator.Data{Name: "own", Edition: "1", Indicators: []indicator.Indicator{
 		{ID: "refiled", Detector: "refiled", Severity: indicator.Warning, Message: i18n.Verbatim("{steps}")},
 		{

@@ -25,7 +25,7 @@ const (
 	loopOfWards  = "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason"
 )
 
-func TestRouteIsANoteWithoutPartyOrHours(t *testing.T) {
+func TestLongRouteIsNoteWithoutPartyOrHours(t *testing.T) {
 	for _, c := range []struct {
 		story, indicator, title string
 		inLoop                  int64

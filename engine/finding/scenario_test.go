@@ -34,7 +34,7 @@ func (w *world) late(timer, until string) map[string]string {
 
 // Shelved until the last minutes: the specialist's doing, not that of the leader
 // who got the case at 16:40 and signed the next morning.
-func TestShelvedThenSignedInAHurry(t *testing.T) {
+func TestShelvedCaseIsChargedToSpecialistNotLastMinuteSigner(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -54,7 +54,7 @@ func TestShelvedThenSignedInAHurry(t *testing.T) {
 }
 
 // Late over Tết: three working days, not twelve.
-func TestLateAndSilentOverTheHolidays(t *testing.T) {
+func TestLatenessOverHolidaysCountsOnlyWorkingDays(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		15/01/2026 09:00 desk open complex=true
@@ -71,7 +71,7 @@ func TestLateAndSilentOverTheHolidays(t *testing.T) {
 
 // A unit is abolished overnight and its cases handed on: nobody passed anything.
 // The step is 232 hours over its 48. The units had it for 168 and 112 hours, and share the excess in that proportion.
-func TestInheritedOvernight(t *testing.T) {
+func TestAbolishedUnitAndSuccessorShareOverrunProportionally(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
 	w.play(`
 		02/06/2025 08:00 ward open
@@ -96,7 +96,7 @@ func TestInheritedOvernight(t *testing.T) {
 }
 
 // A leader signs on Friday what came in the week, each in time.
-func TestFridayBatch(t *testing.T) {
+func TestWeeklyBatchSigningWithinLimitsHasNoFinding(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -109,7 +109,7 @@ func TestFridayBatch(t *testing.T) {
 
 // Another body answers four working days late. The unit that waits for it has shelved
 // nothing.
-func TestPlannedConsultation(t *testing.T) {
+func TestUnitWaitingForLateConsultationIsNotBlamed(t *testing.T) {
 	w := newWorld(t, "reply", standard(t))
 	w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 	w.play(`
@@ -131,7 +131,7 @@ func TestPlannedConsultation(t *testing.T) {
 }
 
 // The case is unassigned for 31 working hours, but its step is done within the limit.
-func TestNobodyNamed(t *testing.T) {
+func TestUnassignedCaseFinishedWithinLimitHasNoFinding(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		05/10/2026 08:00 desk open
@@ -142,7 +142,7 @@ func TestNobodyNamed(t *testing.T) {
 
 // A copy asked for on Friday after the cut-off is due on the Saturday that is
 // worked by swap; on an ordinary weekend, on Monday.
-func TestSwappedSaturday(t *testing.T) {
+func TestCaseFallsDueOnSwappedWorkingSaturday(t *testing.T) {
 	for _, c := range []struct{ received, due string }{
 		{"21/08/2026 15:20", "22/08/2026 17:00"},
 		{"14/08/2026 15:20", "17/08/2026 17:00"},

@@ -11,7 +11,7 @@ import (
 )
 
 // Each way to let a case stand still is found, and its honest counterpart is not.
-func TestStandingStillAndItsHonestCounterpart(t *testing.T) {
+func TestStagnationIsFoundAndHonestCounterpartsAreNot(t *testing.T) {
 	for _, c := range []struct {
 		name, indicator, story string
 		want                   []string
@@ -104,7 +104,7 @@ func TestStandingStillAndItsHonestCounterpart(t *testing.T) {
 
 // The first step is 31 hours over, of which the first expert has 24. The second is 30 hours over, and the desk had it
 // for 32 of its 39 hours. Neither the second expert nor the leader is named.
-func TestWhoMadeItLate(t *testing.T) {
+func TestOverdueNamesOnlyPartiesWithLargeShareOfOverrun(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -117,7 +117,7 @@ func TestWhoMadeItLate(t *testing.T) {
 }
 
 // A signing desk that sends a draft back once more each time.
-func TestSentBackInsteadOfDecided(t *testing.T) {
+func TestRepeatedReturnsBySignerAreReportedAsPingPong(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.do("04/05/2026 08:00 desk open")
 	for _, day := range []string{"05", "06", "07", "08", "11"} {
@@ -132,7 +132,7 @@ func TestSentBackInsteadOfDecided(t *testing.T) {
 }
 
 // The consulted body is silent until the procedure goes on without it.
-func TestNoAnswer(t *testing.T) {
+func TestSilentConsultedBodyIsReportedAsOverdue(t *testing.T) {
 	open := func(t *testing.T) *world {
 		w := newWorld(t, "consultation", standard(t))
 		w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
@@ -151,7 +151,7 @@ func TestNoAnswer(t *testing.T) {
 }
 
 // A closure recorded afterwards refutes the findings about the days it closes.
-func TestALiftedOverdueStandsNoMore(t *testing.T) {
+func TestRetractedExpiryRemovesItsFindings(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
 	w.do("04/05/2026 08:00 ward open")
 	w.do("26/05/2026 08:00")
@@ -169,7 +169,7 @@ func TestALiftedOverdueStandsNoMore(t *testing.T) {
 }
 
 // One unit leaves a case in its pool, then the next does: both are reported. The second makes the case late.
-func TestTwoStillnessesInARowStand(t *testing.T) {
+func TestConsecutiveIdlePeriodsAreBothReported(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -207,7 +207,7 @@ func (w *world) correct(when string, closed ...string) {
 }
 
 // Nobody takes a case that arrives on Monday 4 May at 08:00. Its step is due on 18 May.
-func TestOngoingIdleCountsTheSameHoursAsTheAccount(t *testing.T) {
+func TestOngoingIdleCountsSameHoursAsBreakdown(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.do("04/05/2026 08:00 desk open")
 	w.do("15/05/2026 15:00")

@@ -26,7 +26,7 @@ func found(s *finding.Survey, id string) (list []string) {
 	return list
 }
 
-func TestAPeriodAndAUnit(t *testing.T) {
+func TestSurveyFiltersByPeriodUnitAndProcedure(t *testing.T) {
 	w := newTown(t)
 	w.open("old", "letter", at("02/03/2026 09:00"))
 	w.do("old", at("03/03/2026 09:00"), "expert", "issue")
@@ -72,7 +72,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 }
 
 // A leader can show that a case that ran late was theirs for two hours of it.
-func TestWhatWasNotTheirs(t *testing.T) {
+func TestSurveyShowsHowLittleOfLateCaseOfficerHeld(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 09:00"))
 	w.do("c", at("17/03/2026 09:00"), "expert", "submit")
@@ -97,7 +97,7 @@ func TestWhatWasNotTheirs(t *testing.T) {
 }
 
 // A day declared closed after the office passed the case on is not its working time.
-func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
+func TestDayClosedAfterwardsIsNotCountedAsWorkingTime(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 08:00"))
 	w.do("c", at("03/03/2026 11:00"), "expert", "submit")

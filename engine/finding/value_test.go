@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-func TestTenths(t *testing.T) {
+func TestTenthsRoundsValueAndRejectsPercentOfZero(t *testing.T) {
 	for _, c := range []struct {
 		v    finding.Value
 		want int64

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestFoldComparesNamesAsPeopleDo(t *testing.T) {
+func TestFoldIgnoresCaseAndDiacritics(t *testing.T) {
 	for s, want := range map[string]string{
 		"Một cửa": "motcua", "mot-cua": "motcua", "MỘT CỬA": "motcua", norm.NFD.String("Một cửa"): "motcua",
 		"Đặng Thị Đào": "dangthidao", "Tổ 3": "to3", " – ": "",
@@ -19,13 +19,13 @@ func TestFoldComparesNamesAsPeopleDo(t *testing.T) {
 	}
 }
 
-func TestNormalise(t *testing.T) {
+func TestNormaliseComposesLettersAndFixesLineEndsAndBOM(t *testing.T) {
 	if got := i18n.Normalise("\ufeff" + norm.NFD.String("Một cửa") + "\r\nMột\rcửa\n"); got != "Một cửa\nMột\ncửa\n" {
 		t.Errorf("Normalise = %+q; want composed letters, LF line ends and no byte order mark", got)
 	}
 }
 
-func TestIsNear(t *testing.T) {
+func TestIsNearAcceptsSmallEditDistance(t *testing.T) {
 	for _, c := range []struct {
 		a, b     string
 		distance int
@@ -39,7 +39,7 @@ func TestIsNear(t *testing.T) {
 	}
 }
 
-func TestLookAlikesAreSeenThrough(t *testing.T) {
+func TestPlainAndFoldReplaceLookAlikeCharacters(t *testing.T) {
 	const name = "Lê Đình Hoa"
 	for _, s := range []string{
 		"Lê \u00d0ình Hoa", "Lê \u0189ình Hoa", "Lê Đình \u041d\u043e\u0430", "Lê Đình H\u03bfa", "L\u0435\u0302 Đình Hoa", "Lê\u00a0Đình Ｈｏａ",

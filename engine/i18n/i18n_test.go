@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestParse(t *testing.T) {
+func TestParseSplitsBilingualTextAndRejectsMalformed(t *testing.T) {
 	for _, c := range []struct {
 		in   string
 		want i18n.Text
@@ -39,7 +39,7 @@ func TestAnUnknownLanguageGivesEnglish(t *testing.T) {
 	}
 }
 
-func TestJoin(t *testing.T) {
+func TestJoinConcatenatesEachLanguageSeparately(t *testing.T) {
 	got := i18n.Join([]i18n.Text{{VI: "Ký", EN: "Sign"}, i18n.Verbatim("an")}, ", ")
 	if want := (i18n.Text{VI: "Ký, an", EN: "Sign, an"}); got != want || !i18n.Join(nil, ", ").IsZero() {
 		t.Errorf("Join = %v, want %v", got, want)

@@ -57,7 +57,7 @@ msgstr[2] "%[2]s: %[1]d "
 "plików"
 `
 
-func TestInstallChangesOnlyWhatIsShown(t *testing.T) {
+func TestInstalledCatalogueChangesOnlyDisplayedText(t *testing.T) {
 	early := T("Sign in") // as a package-level variable is
 	install(t, signIn, polishFiles)
 	files := func(n int) Text { return T("own::%d {file|files} of %s", n, early) }
@@ -86,13 +86,13 @@ func TestComposeAppliesCataloguesOnlyToWhatIsShown(t *testing.T) {
 	expect(t, text.In("fr"), "DIMANCHE")
 }
 
-func TestAFurtherLanguageReadsTheNumbersThatItShows(t *testing.T) {
+func TestAddedLanguageParsesNumbersThatItFormats(t *testing.T) {
 	install(t, frenchSunday)
 	got, _ := ParseNumber(Number("1250").In("fr"), "fr")
 	expect(t, got, "1250")
 }
 
-func TestATextOutlivesItsCatalogues(t *testing.T) {
+func TestTextStaysUsableAfterCataloguesAreReplaced(t *testing.T) {
 	install(t, signIn)
 	text := T("%s!", T("Sign in"))
 	install(t, polishFiles, polishFiles, signIn)

@@ -31,7 +31,7 @@ func TestEveryFieldOfAnEntryIsEncoded(t *testing.T) {
 	}
 }
 
-func TestAnEmptyEntryHasBytesToo(t *testing.T) {
+func TestEmptyEntryCanBeEncoded(t *testing.T) {
 	e := journal.Entry{Kind: journal.Noted}
 	if _, got, err := journal.DecodeEntry(journal.EncodeEntry(nil, [32]byte{}, &e)); err != nil || !reflect.DeepEqual(got, e) {
 		t.Errorf("DecodeEntry = %+v, %v; want %+v", got, err, e)

@@ -16,7 +16,7 @@ import (
 )
 
 // Neither the night, nor a choice, nor a new address keeps an officer from hearing of it.
-func TestAnOfficerIsToldOfAChangeToTheirLogin(t *testing.T) {
+func TestOfficerIsAlwaysNotifiedOfLoginChange(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	chi := view.Identity{District: "ward", Officer: "chi"}
 	_, err := notification.For(c.As(chi)).SetSettings(t.Context(), notification.NotificationSettings{Language: i18n.EN})
@@ -64,7 +64,7 @@ func TestAMergerKeepsNoOldAddress(t *testing.T) {
 	}
 }
 
-func TestWhoeverLosesPowerToAnAdministratorIsTold(t *testing.T) {
+func TestOfficerIsNotifiedWhenAdministratorTakesOverTheirRights(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	file := strings.NewReplacer(
 		"binh@ward.example, roles: [desk", "binh@ward.example, roles: [desk, administrator",

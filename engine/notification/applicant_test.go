@@ -77,7 +77,7 @@ var endsAtSigning = Replaced(ProcedureTexts["permit"],
 	"not_by: [pass], to: collect}",
 	"not_by: [pass], to: collect}\n      grant: {title: Cấp | Grant, issues: result, to: done}")
 
-func TestAWithdrawnResultIsCorrected(t *testing.T) {
+func TestApplicantGetsCorrectionWhenResultIsWithdrawn(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "pass", "an")
@@ -95,7 +95,7 @@ func TestAWithdrawnResultIsCorrected(t *testing.T) {
 	c.expect(time.Hour, "")
 }
 
-func TestOnlyWhoWasToldHearsOfAVoid(t *testing.T) {
+func TestVoidIsAnnouncedOnlyToPreviouslyNotifiedApplicant(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	notified, unnotified := c.OpenWithContact(citizen), c.OpenWithContact("other@home.example")
 	c.Act(notified, "request", "an")
@@ -105,7 +105,7 @@ func TestOnlyWhoWasToldHearsOfAVoid(t *testing.T) {
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "không phải là từ chối")
 }
 
-func TestApplicantOfADuplicateIsToldOfAnotherReceipt(t *testing.T) {
+func TestApplicantOfDuplicateIsNotifiedOfOtherReceipt(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	original, duplicate := c.OpenWithContact("other@home.example"), c.OpenWithContact(citizen)
 	c.Act(duplicate, "request", "an")
@@ -128,7 +128,7 @@ func TestTheReplacementOfAVoidedCaseIsAnnounced(t *testing.T) {
 }
 
 // The result was sent, although the move could still be taken back for one more instant.
-func TestAMoveThatIsTakenBackAfterItWasToldIsCorrected(t *testing.T) {
+func TestApplicantGetsCorrectionWhenNotifiedTransitionIsTakenBack(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "pass", "an")
@@ -227,7 +227,7 @@ func TestAfterARestoreEachOpenCaseGetsItsStatusOnce(t *testing.T) {
 	c.expect(time.Hour, "")
 }
 
-func TestAServingOfficerIsWarnedBeforeBeingForgotten(t *testing.T) {
+func TestServingOfficerIsWarnedBeforeErasure(t *testing.T) {
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	file := strings.NewReplacer(
 		"an@ward.example, roles: [desk", "an@ward.example, roles: [desk, administrator",
@@ -283,7 +283,7 @@ func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
 	}
 }
 
-func TestAResultThatRestedOnAReopenedChildIsCorrected(t *testing.T) {
+func TestApplicantGetsCorrectionWhenResultDependedOnReopenedChild(t *testing.T) {
 	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "consult", "an")
@@ -323,7 +323,7 @@ func TestAResultThatWasNeverCollectedIsNoLongerOffered(t *testing.T) {
 	c.expect(36*24*time.Hour, "applicant:result")
 }
 
-func TestAMigrationToAnotherLimitGivesANewDate(t *testing.T) {
+func TestMigrationToAnotherLimitNotifiesApplicantOfNewDate(t *testing.T) {
 	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
 	c.OpenWithContact(citizen)
 	second := strings.NewReplacer(
@@ -399,7 +399,7 @@ func TestADeferredNotificationIsShownFromItsFirstFailure(t *testing.T) {
 	}
 }
 
-func TestAFirstDateIsNotCalledNew(t *testing.T) {
+func TestNotificationDoesNotCallFirstDueDateNew(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "more", "an")
@@ -410,7 +410,7 @@ func TestAFirstDateIsNotCalledNew(t *testing.T) {
 	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "có ngày hẹn trả: ")
 }
 
-func TestAnApplicantIsToldWhatAChildAsksFor(t *testing.T) {
+func TestApplicantIsNotifiedOfChildCasesRequest(t *testing.T) {
 	c := &notifyingCity{Outbox: new(Outbox)}
 	c.City = CityOfParts(t, engine.Config{
 		Store:   memory.New(memory.Config{Virtual: true}),
@@ -515,7 +515,7 @@ func TestADamagedCaseDoesNotPreventTheApproval(t *testing.T) {
 	}
 }
 
-func TestApplicantIsNotToldOfARequestThatIsTakenBack(t *testing.T) {
+func TestApplicantIsNotNotifiedOfTakenBackRequest(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "request", "an")

@@ -79,7 +79,7 @@ func TestTheHeadlineApologisesAndGivesTheNewDate(t *testing.T) {
 	}
 }
 
-func TestNobodyIsToldToComeForAResultThatIsDelivered(t *testing.T) {
+func TestApplicantIsNotAskedToCollectDeliveredResult(t *testing.T) {
 	const come = "The result is ready. Please bring your receipt to collect it from:"
 	for _, x := range []struct{ resultBy, signed, want string }{
 		{"online", ScanID, "The result is ready, and you can download it."},
@@ -98,7 +98,7 @@ func TestNobodyIsToldToComeForAResultThatIsDelivered(t *testing.T) {
 	}
 }
 
-func TestAnApplicantIsToldToPay(t *testing.T) {
+func TestApplicantIsAskedToPayFee(t *testing.T) {
 	withFee := strings.NewReplacer(
 		"  size: {", "  fee_due: {type: money, title: Phí | Fee}\n  size: {",
 		"      pass: {", "      charge: {title: Tính phí | Charge, needs: [fee_due], issues: notice, to: pay}\n      pass: {",
@@ -125,7 +125,7 @@ states:
 	}
 }
 
-func TestAnApplicantIsToldOfANoticeThatAwaitsTheirResponse(t *testing.T) {
+func TestApplicantIsNotifiedOfNoticeAwaitingResponse(t *testing.T) {
 	withUndertaking := strings.NewReplacer(
 		"      pass: {", "      invite: {title: Mời | Invite, issues: notice, to: undertake}\n      pass: {",
 		"\nstates:\n", `
@@ -150,7 +150,7 @@ states:
 	}
 }
 
-func TestAnApplicantRepliesToTheDesk(t *testing.T) {
+func TestApplicantsReplyGoesToDesk(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	c.Load(Replaced(WardWithMail, "phone: 0900 000 100,", "phone: 0900 000 100, email: desk@ward.example,"))
 	id := c.openWithContact("desk")

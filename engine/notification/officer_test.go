@@ -30,7 +30,7 @@ func (c *notifyingCity) assign(id, officer string) {
 	Must(c.T, err)
 }
 
-func TestWhoeverGetsACaseAfterItsWarningIsToldOnce(t *testing.T) {
+func TestNewAssigneeIsNotifiedOnceOfEarlierWarning(t *testing.T) {
 	c, id, _ := newWarnedCases(t)
 	c.assign(id, "binh")
 	wantWords(t, c.expect(10*time.Minute, "binh:due")[0], "17:00", "đã hết thời gian")
@@ -63,14 +63,14 @@ func TestAWarningIsNotHeldBackBeyondItsDate(t *testing.T) {
 	c.expect(10*time.Minute, "binh:due")
 }
 
-func TestASubstituteIsToldOfAnEarlierWarning(t *testing.T) {
+func TestSubstituteIsNotifiedOfEarlierWarning(t *testing.T) {
 	c, _, _ := newWarnedCases(t)
 	c.Load(WardWithMail + `leave: [{officer: an, from: "2026-03-09", to: "2026-03-09", substitute: binh}]`)
 	c.expect(10*time.Minute, "binh:due")
 }
 
 // The check is due on Tuesday evening, and the case returns to it on Wednesday.
-func TestALateStepSaysIfItHadNoTimeLeft(t *testing.T) {
+func TestLateStepNotificationSaysIfNoTimeWasLeft(t *testing.T) {
 	const note = "bước này đã hết thời gian"
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	id := c.OpenWithContact("")
@@ -94,7 +94,7 @@ func TestALateStepSaysIfItHadNoTimeLeft(t *testing.T) {
 	hasNote(true)
 }
 
-func TestOfficerIsToldWhenASupplementArrives(t *testing.T) {
+func TestOfficerIsNotifiedWhenSupplementArrives(t *testing.T) {
 	for supplier, want := range map[string]string{"an": "binh:returned", "binh": ""} {
 		t.Run("entered by "+supplier, func(t *testing.T) {
 			c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
@@ -112,7 +112,7 @@ func TestOfficerIsToldWhenASupplementArrives(t *testing.T) {
 }
 
 // The documents come with a move that stays in the wait, so the engine itself records that the wait is over.
-func TestDeskIsToldWhenTheLastDocumentArrives(t *testing.T) {
+func TestDeskIsNotifiedWhenLastDocumentArrives(t *testing.T) {
 	notified := map[string]string{engine.ActorApplicant: "an:returned binh:returned", "an": "binh:returned"}
 	for supplier, want := range notified {
 		t.Run("brought by "+supplier, func(t *testing.T) {

@@ -37,7 +37,7 @@ func summary(f *organisation.File) (lines []string) {
 }
 
 // Merging a planned edit gives what making it after the other would.
-func TestMergeIsOneEditAfterTheOther(t *testing.T) {
+func TestMergeEqualsApplyingEditsInSequence(t *testing.T) {
 	edits := []func(*organisation.File){
 		func(f *organisation.File) { f.SetPost("desk", "em", []string{"clerk"}) },
 		func(f *organisation.File) { f.SetPost("desk", "gam", []string{"surveyor", "signer"}) },
@@ -70,7 +70,7 @@ func TestMergeIsOneEditAfterTheOther(t *testing.T) {
 	}
 }
 
-func TestMergeBringsNoLeaverBackAndJoinsNoStrangers(t *testing.T) {
+func TestMergeKeepsOfficerRemovedAndRejectsClashingIDs(t *testing.T) {
 	edited, current := twoUnits(), twoUnits()
 	edited.SetPost("land", "binh", []string{"surveyor"})
 	current.RemoveOfficer("binh")
@@ -87,7 +87,7 @@ func TestMergeBringsNoLeaverBackAndJoinsNoStrangers(t *testing.T) {
 	}
 }
 
-func TestARoleFollowsItsOfficers(t *testing.T) {
+func TestRoleBindingsFollowChangesOfPosts(t *testing.T) {
 	f := twoUnits()
 	f.SetPost("desk", "chi", []string{"surveyor"})
 	f.RemovePost("land", "chi")
@@ -100,7 +100,7 @@ func TestARoleFollowsItsOfficers(t *testing.T) {
 	}
 }
 
-func TestNewID(t *testing.T) {
+func TestNewIDDerivesUnusedIDFromName(t *testing.T) {
 	for name, want := range map[string]string{"Đỗ Thị My": "mydt", " Lê  An ": "anl2", "李": "id", "Parent": "parent2", "O'Neil, Mary": "maryo"} {
 		if got := organisation.NewID(name, func(id string) bool { return id == "anl" }); got != want {
 			t.Errorf("NewID(%q) = %q; want %q", name, got, want)
@@ -108,7 +108,7 @@ func TestNewID(t *testing.T) {
 	}
 }
 
-func TestMergeBringsNoDroppedProcedureBack(t *testing.T) {
+func TestMergeDoesNotRestoreDroppedProcedure(t *testing.T) {
 	base, edited := twoUnits(), twoUnits()
 	base.Procedures, edited.Procedures = []organisation.Procedure{{Name: "p", Version: 1}}, []organisation.Procedure{{Name: "p"}}
 	if got, err := organisation.Merge(base, edited, twoUnits()); err != nil || len(got.Procedures) > 0 {

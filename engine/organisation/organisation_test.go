@@ -62,7 +62,7 @@ func timeline(t *testing.T, at string, f *organisation.File) *organisation.Timel
 	return line
 }
 
-func TestAViewHoldsFromAfterItsRecord(t *testing.T) {
+func TestViewTakesEffectJustAfterItsRecord(t *testing.T) {
 	at := instant("2026-03-02T01:00:00Z")
 	line := timeline(t, "2026-03-02T01:00:00Z", ward())
 	for _, c := range []struct {
@@ -79,7 +79,7 @@ func TestAViewHoldsFromAfterItsRecord(t *testing.T) {
 	}
 }
 
-func TestBindingsRolesAndDivisions(t *testing.T) {
+func TestViewResolvesBindingsRolesDivisionsAndHeads(t *testing.T) {
 	v := timeline(t, "2026-03-02T01:00:00Z", ward()).Latest()
 	if got := v.BoundUnits("certified-copy", "justice"); !cmp.Equal(got, []string{"to-1"}) {
 		t.Errorf("own binding: %v", got)
@@ -141,7 +141,7 @@ func TestLeaveFollowsLocalDates(t *testing.T) {
 	}
 }
 
-func TestChangesComeInOrder(t *testing.T) {
+func TestTimelineRejectsOutOfOrderChanges(t *testing.T) {
 	line := timeline(t, "2026-03-02T01:00:00Z", ward())
 	if _, err := line.With(4, instant("2026-03-02T00:59:59Z"), vietnam, nil); !errors.Is(err, organisation.ErrOrder) {
 		t.Errorf("earlier instant: %v", err)
@@ -198,7 +198,7 @@ func draw(t *rapid.T, label string) *organisation.File {
 	return f
 }
 
-func TestCheckNamesEveryFault(t *testing.T) {
+func TestCheckReportsEveryDiagnostic(t *testing.T) {
 	if diags := ward().Check(); len(diags) > 0 {
 		t.Fatalf("the sample is faulty: %v", diags)
 	}
@@ -237,7 +237,7 @@ func TestCheckNamesEveryFault(t *testing.T) {
 	}
 }
 
-func TestAskingAllocatesNothing(t *testing.T) {
+func TestViewLookupsAllocateNothing(t *testing.T) {
 	line := timeline(t, "2026-03-02T01:00:00Z", ward())
 	now := instant("2026-03-02T09:00:00Z")
 	if n := testing.AllocsPerRun(100, func() {

@@ -104,7 +104,7 @@ func ask(v *organisation.View, now time.Time) answers {
 // For any sequence of files, the view of each instant equals that of its own file alone,
 // even after all later files are loaded. Views share what did not change, and no change
 // may affect an earlier view.
-func TestEveryViewIsThatOfItsOwnFile(t *testing.T) {
+func TestViewAtEachTimeMatchesFileThenInForce(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		start := instant("2026-11-30T01:00:00Z")
 		var line *organisation.Timeline
@@ -135,7 +135,7 @@ func TestEveryViewIsThatOfItsOwnFile(t *testing.T) {
 	})
 }
 
-func TestChangesThatCannotBeMadeAreNamed(t *testing.T) {
+func TestInvalidChangesAreReported(t *testing.T) {
 	line := timeline(t, "2026-03-02T01:00:00Z", ward())
 	before := ask(line.Latest(), instant("2026-12-02T01:00:00Z"))
 	good := organisation.Fact{Kind: organisation.ProcedureFact, Key: "p", Body: "1"}
@@ -164,7 +164,7 @@ func TestChangesThatCannotBeMadeAreNamed(t *testing.T) {
 
 // A role is vacant while nobody has it, and while all who have it are on leave without a
 // present substitute. Half a day counts as half.
-func TestVacancies(t *testing.T) {
+func TestRoleIsVacantWhileNoOfficerOrSubstituteIsPresent(t *testing.T) {
 	f := ward() // an and binh are at the desk; an stands in for binh from the 1st to the 5th
 	f.Leave = append(f.Leave,
 		organisation.Leave{Officer: "an", From: calendar.DateOf(2026, 12, 3), To: calendar.DateOf(2026, 12, 3)},

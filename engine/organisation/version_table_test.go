@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestViewsShareTheirVersionsAndKeepTheirOwn(t *testing.T) {
+func TestViewsShareVersionTableWithoutAffectingEachOther(t *testing.T) {
 	wanted := map[*View]map[string]int{}
 	copies := map[*row[int]]bool{}
 	view := emptyView

@@ -2,7 +2,7 @@ package procedure
 
 import "testing"
 
-func TestFaultsOfTasks(t *testing.T) {
+func TestCompileReportsInvalidTasks(t *testing.T) {
 	// withTask gives the signing to a program, and then makes a change.
 	withTask := func(change func(*Definition, *StateDef, *TransitionDef)) func(*Definition) {
 		return func(d *Definition) {

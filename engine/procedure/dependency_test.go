@@ -58,7 +58,7 @@ func (c catalogue) diagnostics(t interface{ Fatalf(string, ...any) }, name strin
 	return brief(diags)
 }
 
-func TestEachWantsTheOthersResultFirst(t *testing.T) {
+func TestMutualResultDependencyIsReportedAsCycle(t *testing.T) {
 	c := catalogue{}
 	c.add("alley", from("land_plan", "land-use"))
 	c.add("land-use", from("alley_plan", "alley"))
@@ -79,7 +79,7 @@ func TestEachWantsTheOthersResultFirst(t *testing.T) {
 }
 
 // There is no cycle if some path to the result avoids it.
-func TestAWayRoundIsNoCircle(t *testing.T) {
+func TestAvoidableDependencyIsNotReportedAsCycle(t *testing.T) {
 	opening := func(d *Definition) *TransitionDef { return d.Open }
 	for name, change := range map[string]func(alley *Definition, c catalogue){
 		"another procedure gives the paper too": func(d *Definition, c catalogue) {
@@ -119,7 +119,7 @@ func TestAWayRoundIsNoCircle(t *testing.T) {
 }
 
 // A document that only a refusal needs is not reported along with one that the result needs.
-func TestOnlyWhatBarsTheResultIsSaid(t *testing.T) {
+func TestOnlyDependenciesThatBlockResultAreReported(t *testing.T) {
 	c := catalogue{}
 	d := c.add("alley", from("land_plan", "land-use"), from("old_plan", "land-use"))
 	c.add("land-use", from("alley_plan", "alley"))
@@ -133,7 +133,7 @@ func TestOnlyWhatBarsTheResultIsSaid(t *testing.T) {
 
 // A cycle of any length is reported at each of its procedures, and not at those that merely
 // depend on it.
-func TestACircleOfAnyLength(t *testing.T) {
+func TestDependencyCycleOfAnyLengthIsReportedAtEachMember(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 40).Draw(t, "length")
 		c := catalogue{}
@@ -153,7 +153,7 @@ func TestACircleOfAnyLength(t *testing.T) {
 
 // In any catalogue, a cycle is reported exactly when a naive search finds a result that is
 // unobtainable from nothing. Once the reported cycles are fixed, every result is obtainable.
-func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
+func TestDependencyCyclesAgreeWithNaiveSearch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := catalogue{}
 		names := []string{"a", "b", "c", "d"}

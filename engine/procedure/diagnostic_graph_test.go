@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-func TestFaultsOfTheGraph(t *testing.T) {
+func TestCompileReportsInvalidStateGraph(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"no way to a state", func(d *Definition) { d.transitionDef("check", "request_supplement").To = "" }, `
 C08 states.lapsed
@@ -100,7 +100,7 @@ C36W roles.idle`},
 	})
 }
 
-func TestFaultsOfKnowing(t *testing.T) {
+func TestCompileReportsValuesUsedBeforeTheyAreKnown(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{
 			"a fact that only one way carries",
@@ -167,7 +167,7 @@ C21 states.draft.transitions.escalate.after [promised] [open → check → consu
 	})
 }
 
-func TestFaultsOfLength(t *testing.T) {
+func TestCompileWarnsOfPathsLongerThanTimerLimit(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"a step takes longer", func(d *Definition) { d.stateDef("sign").Within = within("40 days") }, `
 C35W timers.legal.within [check → consult → draft → sign] [58 days] [legal] [30 days]
@@ -222,7 +222,7 @@ C35W timers.legal.within [check → consult → draft → sign] [57 days] [legal
 	})
 }
 
-func TestTooManyPathsToCompute(t *testing.T) {
+func TestCompileWarnsWhenPathsAreTooManyToCheck(t *testing.T) {
 	d := permit()
 	for i := range 12 {
 		s := StateDef{Name: "x" + string(rune('a'+i)), Owner: "signer", Duty: t2("x"), Within: within("1 day"), Transitions: []TransitionDef{
@@ -248,7 +248,7 @@ func TestTooManyPathsToCompute(t *testing.T) {
 }
 
 // A procedure may not come back to itself through its children's children.
-func TestChildrenThatOpenTheirParent(t *testing.T) {
+func TestCompileRejectsChildrenThatOpenTheirParent(t *testing.T) {
 	nested := func(opens string) func(string) *Definition {
 		return func(name string) *Definition {
 			d := consultation()
@@ -274,7 +274,7 @@ func TestChildrenThatOpenTheirParent(t *testing.T) {
 	}
 }
 
-func TestFaultsOfChildren(t *testing.T) {
+func TestCompileReportsInvalidChildren(t *testing.T) {
 	child := func(d *Definition) *ChildDef { return &d.stateDef("consult").Opens[0] }
 	runDiagnostics(t, []diagnosticCase{
 		{"not in the catalogue", func(d *Definition) { child(d).Procedure = "nothing" }, `C34 states.consult.opens.fire [nothing]`},
@@ -298,7 +298,7 @@ C21 states.consult.opens.fire.with.question [area_note] [open → check → cons
 	})
 }
 
-func TestFaultsOfGuards(t *testing.T) {
+func TestCompileReportsInvalidGuards(t *testing.T) {
 	when := func(source string) func(d *Definition) {
 		return func(d *Definition) {
 			d.Data[6].Name, d.Open.Needs[5] = "note", Need{Name: "note"}

@@ -53,7 +53,7 @@ func brief(diags []Diagnostic) string {
 	return strings.Join(lines, "\n")
 }
 
-func TestFaultsOfTheHead(t *testing.T) {
+func TestCompileReportsInvalidTopLevelKeys(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"an empty definition lacks everything", func(d *Definition) { *d = Definition{} }, `
 C04 language [language] [1]
@@ -101,7 +101,7 @@ C04 version [version] [a whole number of at least 1]`},
 	})
 }
 
-func TestFaultsOfNames(t *testing.T) {
+func TestCompileReportsInvalidNames(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"a timer named as a state", func(d *Definition) { d.Timers[1].Name = "check" }, `C10 timers.check`},
 		{"a field named as a document", func(d *Definition) { d.Data[6].Name = "drawings" }, `

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestMessages(t *testing.T) {
+func TestDiagnosticTextFormatsArgumentsInBothLanguages(t *testing.T) {
 	f := Diagnostic{Code: "C28", Path: "states.sign.transitions.send_back", Args: []string{"draft → sign → draft"}}
 	english := "the loop «draft → sign → draft» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"
 	if got, want := f.Text().EN, english; got != want {
@@ -27,7 +27,7 @@ func TestMessages(t *testing.T) {
 }
 
 // Every code has both languages, and takes the same arguments in both.
-func TestEveryCodeHasItsWords(t *testing.T) {
+func TestEveryDiagnosticCodeHasTextInBothLanguages(t *testing.T) {
 	for n := range 45 {
 		if _, there := messages[fmt.Sprintf("C%02d", n)]; !there && n != 39 { // no check has that number
 			t.Errorf("C%02d says nothing", n)
@@ -47,7 +47,7 @@ func TestEveryCodeHasItsWords(t *testing.T) {
 }
 
 // Users have only the program and their file, so no message may refer to a design page.
-func TestNoMessageRefersToAPage(t *testing.T) {
+func TestNoDiagnosticRefersToDesignPage(t *testing.T) {
 	for code, m := range messages {
 		for _, text := range []string{m.VI, m.EN} {
 			if strings.Contains(text, "see section") || strings.Contains(text, "xem mục") || strings.Contains(text, ".md") {

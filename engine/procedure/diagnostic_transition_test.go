@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-func TestFaultsOfStates(t *testing.T) {
+func TestCompileReportsInvalidStates(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"neither open nor final", func(d *Definition) { d.stateDef("granted").Outcome = "" }, `C06 states.granted`},
 		{"both open and final", func(d *Definition) { d.stateDef("collect").Outcome = Done }, `C06 states.collect`},
@@ -72,7 +72,7 @@ func TestFaultsOfStates(t *testing.T) {
 	})
 }
 
-func TestFaultsOfMoves(t *testing.T) {
+func TestCompileReportsInvalidTransitions(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"a move to its own state", func(d *Definition) { d.transitionDef("check", "extend").To = "check" }, `C11 states.check.transitions.extend.to`},
 		{"everywhere to an open state that is not excepted", func(d *Definition) { d.Everywhere[0].To = "collect"; d.Everywhere[0].Except = nil }, `
@@ -200,7 +200,7 @@ C33 states.check.transitions.apologise`},
 	})
 }
 
-func TestFaultsOfTimers(t *testing.T) {
+func TestCompileReportsInvalidTimers(t *testing.T) {
 	runDiagnostics(t, []diagnosticCase{
 		{"a timer in words, without basis", func(d *Definition) { k := &d.Timers[1]; k.Within, k.Basis = BudgetDef{Reason: t2("x")}, nil }, `
 C04 timers.whole.basis [basis] [a list of legal provisions]

@@ -35,7 +35,7 @@ func read(t *testing.T, name string, change func(string) string) *procedure.Mach
 
 func same(s string) string { return s }
 
-func TestGoldenDiagrams(t *testing.T) {
+func TestDiagramsMatchGoldenFiles(t *testing.T) {
 	m := read(t, "house-construction-permit", same)
 	for name, got := range map[string]string{
 		"permit.vi.mmd": m.Mermaid(i18n.VI),

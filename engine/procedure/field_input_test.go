@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhoMayFillAField(t *testing.T) {
+func TestMayFillAllowsOnlyPermittedParties(t *testing.T) {
 	for _, tc := range []struct {
 		field             Field
 		applicant, office bool
@@ -27,7 +27,7 @@ func TestWhoMayFillAField(t *testing.T) {
 	}
 }
 
-func TestLimitsIncludeTheirBounds(t *testing.T) {
+func TestFieldLimitsAreInclusive(t *testing.T) {
 	depth := Field{Type: Decimal, Min: "-0.5", Max: "1200"}
 	sum := Field{Type: Money, Max: "999999999999999"}
 	name := Field{Type: String, Min: "2", Max: "3"}

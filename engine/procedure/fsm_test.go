@@ -86,7 +86,7 @@ func askEverything(m *Machine) error {
 	return nil
 }
 
-func TestNextLeadsWhereTheFileSays(t *testing.T) {
+func TestNextReturnsDestinationDeclaredInFile(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		if err := askEverything(machines(t)); err != nil {
 			t.Fatal(err)
@@ -94,7 +94,7 @@ func TestNextLeadsWhereTheFileSays(t *testing.T) {
 	})
 }
 
-func TestNextAsksTheFSM(t *testing.T) {
+func TestNextDelegatesToFSM(t *testing.T) {
 	m, _ := Compile(permit(), children)
 	m.fsms = &fsmPool{events: fsm.Events{{Name: "send_back", Src: []string{"sign"}, Dst: "collect"}}}
 	if to, ok := m.Next("sign", "send_back", 0); to != "collect" || !ok {
@@ -105,7 +105,7 @@ func TestNextAsksTheFSM(t *testing.T) {
 	}
 }
 
-func TestManyCallersAskOneMachineAtOnce(t *testing.T) {
+func TestMachineIsSafeForManyCallersAtOnce(t *testing.T) {
 	m, _ := Compile(permit(), children)
 	var callers sync.WaitGroup
 	for range 8 {
@@ -157,7 +157,7 @@ func TestLookUpDoesNotAllocate(t *testing.T) {
 	}
 }
 
-func TestADefinitionBeginsFromEvents(t *testing.T) {
+func TestFromEventsBuildsDefinitionFromFSMTransitions(t *testing.T) {
 	d := FromEvents("check", fsm.Events{
 		{Name: "approve", Src: []string{"check", "review"}, Dst: "granted"},
 		{Name: "refer", Src: []string{"check"}, Dst: "review"},

@@ -92,7 +92,7 @@ func (f facts) Value(field string) Value {
 	return Value{}
 }
 
-func TestGuardVectors(t *testing.T) {
+func TestGuardEvaluationMatchesVectors(t *testing.T) {
 	file, err := os.Open(filepath.Join("testdata", "guard", "vectors.jsonl"))
 	if err != nil {
 		t.Fatal(err)
@@ -132,7 +132,7 @@ func TestGuardVectors(t *testing.T) {
 	}
 }
 
-func TestNoGuardIsTrue(t *testing.T) {
+func TestNilGuardEvaluatesToTrue(t *testing.T) {
 	var g *Guard
 	if ok, err := g.Eval(nil); !ok || err != nil {
 		t.Errorf("Eval of a nil guard = %v, %v; want true", ok, err)
@@ -154,7 +154,7 @@ func BenchmarkGuard(b *testing.B) {
 
 // A guard is described in words, with the titles of the procedure. If that is impossible, its
 // source is shown.
-func TestGuardsAreSaidInWords(t *testing.T) {
+func TestGuardsAreDescribedInPlainLanguage(t *testing.T) {
 	d := permit()
 	d.field("proposal").Titles = map[string]i18n.Text{"grant": t2("Grant it")}
 	d.Data = append(d.Data, Field{Name: "outcome", Title: t2("Result of the check"), Type: Enum, Values: []string{"done"}})

@@ -3,7 +3,7 @@ package procedure
 import "testing"
 
 // An event or a state may have the name of a field, whose type says nothing about their counts.
-func TestACountIsNotWordedAsAFieldOfItsName(t *testing.T) {
+func TestGuardTextDoesNotConfuseCountWithFieldOfSameName(t *testing.T) {
 	def := permit()
 	def.Data = append(def.Data, Field{Name: "sign", Title: t2("Size of the sign"), Type: Decimal})
 	c := &compiler{def: def, children: func(string) *Definition { return consultation() }}
@@ -25,7 +25,7 @@ func TestACountIsNotWordedAsAFieldOfItsName(t *testing.T) {
 }
 
 // has() asks whether a field is given, and not what its value is.
-func TestAComparedPresenceIsNotWordedAsTheValue(t *testing.T) {
+func TestGuardTextDescribesHasAsPresenceNotValue(t *testing.T) {
 	def := permit()
 	c := &compiler{def: def, children: func(string) *Definition { return consultation() }}
 	c.guards = newGuardEnv(def, c.children)

@@ -27,7 +27,7 @@ func form(d *Definition) *Machine {
 }
 
 // Each kind of change affects the rules hash, the texts hash, both or neither.
-func TestWhatChangesTheHashes(t *testing.T) {
+func TestEachChangeAffectsOnlyExpectedHashes(t *testing.T) {
 	type row struct {
 		name                 string
 		change               func(d *Definition)
@@ -144,7 +144,7 @@ func sevenDays() *Definition {
 	return d
 }
 
-func TestAChildsNewVersionChangesNothing(t *testing.T) {
+func TestNewChildVersionDoesNotChangeParentHashes(t *testing.T) {
 	older, _ := Compile(permit(), children)
 	newer, diags := Compile(permit(), func(name string) *Definition {
 		d := children(name)
@@ -157,7 +157,7 @@ func TestAChildsNewVersionChangesNothing(t *testing.T) {
 }
 
 // sends_back on a move is the same as sends_back on each branch that has a destination.
-func TestWhereAReturnIsSaidIsOne(t *testing.T) {
+func TestSendsBackOnTransitionOrBranchesGivesSameHash(t *testing.T) {
 	of, each := permit(), permit()
 	of.transitionDef("draft", "submit").SendsBack = true
 	each.transitionDef("draft", "submit").Choose[1].SendsBack = true
@@ -210,7 +210,7 @@ func shuffle(t *rapid.T, v reflect.Value, field string) {
 
 // Every value of a definition is in one of the two hashes: texts for people only in the
 // texts hash, everything else in the rules hash.
-func TestEveryWordIsHashed(t *testing.T) {
+func TestEveryDefinitionValueIsHashed(t *testing.T) {
 	want := form(permit())
 	n := len(leaves(reflect.ValueOf(permit()).Elem(), "", nil))
 	for i := range n {
@@ -282,7 +282,7 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 
 // The hashes of a language edition never change: a difference here is a new
 // edition, not a new golden file.
-func TestGoldenHashes(t *testing.T) {
+func TestHashesMatchGoldenFile(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
 		m, diags := Compile(d, children)
 		if m == nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-func TestAPatternKeepsToTheSharedSyntax(t *testing.T) {
+func TestPatternAllowsOnlySyntaxSharedWithJavaScript(t *testing.T) {
 	for _, pattern := range []string{
 		`[0-9]{10}(-[0-9]{3})?`, `[^\s@]+@.+`, `[A-Za-z0-9-_]+`, `[\p{L} .'-]+?`, `^(?:a|\x41\/\.)\b$`, `[-+]\d{2,}`,
 	} {
@@ -37,7 +37,7 @@ const judgeInJavaScript = `const {patterns, texts} = JSON.parse(require("fs").re
 console.log(JSON.stringify(patterns.map(p => texts.map(t => new RegExp(p, "u").test(t)))));`
 
 // Whatever pattern is accepted, JavaScript accepts it too, and matches the same texts.
-func TestJavaScriptReadsAPatternAlike(t *testing.T) {
+func TestAcceptedPatternsMatchSameTextsInJavaScript(t *testing.T) {
 	testenv.Program(t, "node")
 
 	pieces := []string{

@@ -206,7 +206,7 @@ func (d *Definition) transitionDef(state, event string) *TransitionDef {
 	panic("no move " + event)
 }
 
-func TestPermitHasNoFault(t *testing.T) {
+func TestPermitCompilesWithoutDiagnostics(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
 		m, diags := Compile(d, children)
 		for _, f := range diags {

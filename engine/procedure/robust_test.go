@@ -11,7 +11,7 @@ import (
 
 // Compile never panics on a definition built in Go, is deterministic, and returns a machine
 // exactly when there is no error.
-func TestCompileTakesAnything(t *testing.T) {
+func TestCompileIsDeterministicAndNeverPanics(t *testing.T) {
 	odd := []string{"", "x", "check", "draft", "withdraw", "legal", "floors", "Đ", "a.b", "open", "visit", "data.floors", "((((", "true", "1"}
 	rapid.Check(t, func(t *rapid.T) {
 		d := permit()
@@ -74,7 +74,7 @@ func spoil(t *rapid.T, v reflect.Value, odd []string) {
 }
 
 // Compile repeats neither the faults of the reader nor their consequences.
-func TestTheReaderIsNotEchoed(t *testing.T) {
+func TestCompileDoesNotRepeatParserDiagnostics(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(d *Definition)

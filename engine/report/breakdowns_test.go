@@ -70,7 +70,7 @@ func wantText(t *testing.T, doc report.City, want ...string) {
 }
 
 // Of the 100 cases that fall due in March, 25 are late and 15 are withdrawn.
-func TestDistrictsAreSortedByMissedResultsAndPraisedForNone(t *testing.T) {
+func TestDistrictsAreSortedByMissedResultsAndPraisedOnlyWithoutAny(t *testing.T) {
 	c := overviewCity(t)
 	wards, cases := map[string]*City{}, map[string][]string{}
 	for name, n := range map[string]int{"brisk": 32, "picky": 32, "shelving": 32, "hamlet": 4} {
@@ -100,7 +100,7 @@ func TestDistrictsAreSortedByMissedResultsAndPraisedForNone(t *testing.T) {
 
 // The office keeps every case for too long. In March it makes 18 of 24 late, and in April 2 of 24, each with an excess
 // of 34 hours. The others are 2 hours over, but on time.
-func TestABottleneckCountsOnlyTheExcessOfLateCases(t *testing.T) {
+func TestBottleneckCountsOnlyOverrunOfLateCases(t *testing.T) {
 	c := overviewCity(t)
 	for _, month := range []struct{ monday, slow int }{{2, 18}, {31 + 6, 2}} {
 		Must(t, c.Advance(t.Context(), march(month.monday, 9)))

@@ -12,7 +12,7 @@ import (
 
 // Gấm takes two drafts on Monday of week 11, each of which is allowed 4 hours. She submits one after 6. The other
 // misses its due date in week 12, and she lets go of it after 48.
-func TestAnOfficerKeepsTheirExcessWhoeverHoldsTheCase(t *testing.T) {
+func TestOverrunStaysWithOfficerWhenAssigneeChanges(t *testing.T) {
 	m := newKioskMarket(t)
 	ids := m.fileKiosks(9, 2)
 	submitted, shelved := ids[0], ids[1]

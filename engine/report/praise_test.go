@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhichDistrictsArePraised(t *testing.T) {
+func TestDistrictPraiseNeedsTwentyOnTimeResultsAndCleanRecord(t *testing.T) {
 	doc := City{Districts: []DistrictCount{
 		{District: "twenty", Counts: Counts{OnTime: 20, OriginalDueKept: 20}},
 		{District: "nineteen", Counts: Counts{Received: 40, OnTime: 19, OriginalDueKept: 19}},
@@ -19,7 +19,7 @@ func TestWhichDistrictsArePraised(t *testing.T) {
 	}
 }
 
-func TestWhichUnitsArePraised(t *testing.T) {
+func TestUnitPraiseNeedsTwentyStepsAndNoOverrunOrBlame(t *testing.T) {
 	namesake := UnitCount{District: "merged", Unit: "twenty", Steps: Steps{Count: 50}}
 	doc := City{Districts: []DistrictCount{{District: "ward"}}, Units: []UnitCount{
 		{District: "ward", Unit: "one-second-over", Steps: Steps{Count: 40, OverrunSeconds: 1}},

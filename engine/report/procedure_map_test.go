@@ -103,7 +103,7 @@ func (m market) wantMap(period view.Period, want ...string) report.ProcedureMap 
 	return doc
 }
 
-func TestAMapAddsUpVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
+func TestProcedureMapSumsStateVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 	m := newKioskMarket(t)
 	ids := m.fileKiosks(9, 4)
 	quick, returned, consulted, shelved := ids[0], ids[1], ids[2], ids[3]
@@ -169,7 +169,7 @@ func TestACaseThatDoesNotCountYetIsInNoPastPeriod(t *testing.T) {
 		"A1 police: 0 here, 0 overdue, 0 late; 0 measured, - and - of -; 0 of 0 over by 0")
 }
 
-func TestAMapRefusesWhatDoesNotExist(t *testing.T) {
+func TestProcedureMapRefusesWhatDoesNotExist(t *testing.T) {
 	reports := report.For(newKioskMarket(t).Client)
 	for _, test := range []struct {
 		name   string
@@ -188,7 +188,7 @@ func TestAMapRefusesWhatDoesNotExist(t *testing.T) {
 	}
 }
 
-func TestAMapOutlastsItsProcedure(t *testing.T) {
+func TestProcedureMapWorksAfterDistrictDropsProcedure(t *testing.T) {
 	m := newKioskMarket(t)
 	m.fileKiosks(3, 2)
 

@@ -18,7 +18,7 @@ func addWard(c *City, file, id string) *City {
 }
 
 // With so many wards, the late cases of a busy one are not read. Its row must still follow every change at once.
-func TestARowOfALargeProvinceFollowsItsWard(t *testing.T) {
+func TestLargeProvinceOverviewRowReflectsWardChangesImmediately(t *testing.T) {
 	c := overviewCity(t)
 	for i := range 130 {
 		addWard(c, Ward, fmt.Sprint("idle-", i))

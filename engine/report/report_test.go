@@ -18,7 +18,7 @@ import (
 
 // A report finds in the log exactly what was found while the cases ran (law 5). As of an
 // earlier instant it finds what was known then.
-func TestAReportFindsWhatWasFound(t *testing.T) {
+func TestReportFindingsMatchLiveFindings(t *testing.T) {
 	c := VirtualCity(t)
 	late, thrown := c.Open("").Case, c.Open("").Case
 	for day := range 2 {
@@ -88,7 +88,7 @@ indicators:
 `
 
 // The same journals under indicators that were never in force there.
-func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
+func TestReportCanApplyIndicatorsThatWereNeverInForce(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	if err := c.Advance(t.Context(), Monday.Add(48*time.Hour)); err != nil { // the step is late by then
@@ -108,7 +108,7 @@ func TestWhatOtherIndicatorsWouldHaveFound(t *testing.T) {
 }
 
 // Whoever gets a case that is late has no share in the delay until they overrun their own step.
-func TestLatenessIsPutWhereItArose(t *testing.T) {
+func TestDelayIsAttributedToStepWhereItArose(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, engine.Claim, "binh", Monday)

@@ -98,7 +98,7 @@ func TestAWeekKeepsItsOverdueCasesAtTheInstantOfItsEnd(t *testing.T) {
 	}
 }
 
-func TestAnOverviewKeepsWhatIsHeldApartFromWhoseTimeItWas(t *testing.T) {
+func TestOverviewSeparatesCurrentAssigneeFromAttributedTime(t *testing.T) {
 	c, _ := threeWeeks(t)
 	for period, want := range map[view.Period][]string{
 		"2026-W11": {
@@ -176,7 +176,7 @@ func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing
 	}
 }
 
-func TestTheMessageListsAnOverdueCaseUnderItsLargestShare(t *testing.T) {
+func TestOverviewMessageListsOverdueCaseUnderLargestDelayShare(t *testing.T) {
 	c, shelved := threeWeeks(t)
 	c.MustDo(shelved, "pass", "binh", march(18, 9))
 	doc, err := report.For(c.InDistrict("ward").InLanguage("en")).Overview(t.Context(), report.OverviewQuery{Urgent: true})
@@ -188,7 +188,7 @@ func TestTheMessageListsAnOverdueCaseUnderItsLargestShare(t *testing.T) {
 	}
 }
 
-func TestAWaitForAnOutsideBodyIsWithNoUnit(t *testing.T) {
+func TestWaitForOutsideBodyIsAttributedToNoUnit(t *testing.T) {
 	c := CityRunning(t, Replaced(ConfidentialPermit, "confidential: true", ""))
 	c.MustDo(c.Open("").Case, "consult", "an", Monday)
 

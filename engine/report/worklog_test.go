@@ -16,7 +16,7 @@ import (
 )
 
 // A move that is taken back counts as nobody's work, and makes nobody a holder.
-func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
+func TestTakenBackTransitionCountsAsNobodysWork(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
@@ -145,7 +145,7 @@ func (m market) wantCharges(log report.WorkLog, cases ...string) {
 }
 
 // One case lies unassigned for four days, and Hoa then needs two. Gấm keeps another for five days, and Hoa then needs one.
-func TestTheLogChargesWhoeverKeptACaseAndNotWhoeverFinishedIt(t *testing.T) {
+func TestWorkLogChargesOfficerWhoDelayedCaseNotWhoFinishedIt(t *testing.T) {
 	m := newMarket(t, "")
 	unassigned := m.receive(on(3, 9, 9), "").Case
 	shelved := m.receive(on(3, 9, 9), "").Case
@@ -189,7 +189,7 @@ func TestAShelvedCaseIsInTheLogOfTheMonthOfItsLastSpan(t *testing.T) {
 }
 
 // The case lies in the unit for 40 hours, of which Gấm holds it for the first. Her head then takes it from her.
-func TestAStepThatWasOverIsInTheMonthOfItsMoveAndIsNotCalledOnTime(t *testing.T) {
+func TestOverrunStepIsLoggedInMonthOfItsTransitionAndNotAsOnTime(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 30, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 30, 9))
@@ -203,7 +203,7 @@ func TestAStepThatWasOverIsInTheMonthOfItsMoveAndIsNotCalledOnTime(t *testing.T)
 	}
 }
 
-func TestReleasingAndClaimingAgainRenewsNoAllowance(t *testing.T) {
+func TestReleasingAndReclaimingDoesNotRenewTimeBudget(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 9, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
@@ -213,7 +213,7 @@ func TestReleasingAndClaimingAgainRenewsNoAllowance(t *testing.T) {
 	m.wantLog("gam", "2026-03", "held 32 of 24, over 8, finished true")
 }
 
-func TestAVisitThatTookNoTimeIsInTheLogOfWhoeverEndedIt(t *testing.T) {
+func TestZeroLengthStateVisitIsLoggedForOfficerWhoEndedIt(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 9, 9), "").Case
 	m.MustDo(id, engine.Claim, "hoa", on(3, 9, 9))
@@ -223,7 +223,7 @@ func TestAVisitThatTookNoTimeIsInTheLogOfWhoeverEndedIt(t *testing.T) {
 	m.wantLog("hoa", "2026-03")
 }
 
-func TestLeaveIsNotHeldTime(t *testing.T) {
+func TestWorkLogExcludesLeaveFromHeldTime(t *testing.T) {
 	m := newMarket(t, `leave: [{officer: gam, from: "2026-03-10", to: "2026-03-10"}]`)
 	id := m.receive(on(3, 9, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
@@ -231,7 +231,7 @@ func TestLeaveIsNotHeldTime(t *testing.T) {
 	m.wantCharges(m.wantLog("gam", "2026-03", "held 32 of 24, over 8, finished true"), id)
 }
 
-func TestAnEndingThatWasUndoneFinishesNothing(t *testing.T) {
+func TestUndoneEndingDoesNotCountAsFinishedWork(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 9, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))

@@ -50,7 +50,7 @@ func TestChangesRebuildATimerWithoutACalendar(t *testing.T) {
 	checkTime(t, "FirstDue", timer.FirstDue, march(9, 10))
 }
 
-func TestOnlyAStepGetsANewFirstDueDate(t *testing.T) {
+func TestOnlyStepTimerGetsNewOriginalDueDate(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
 	start := sla.Change{Limit: workingHours(8)}
 	for name, want := range map[string]time.Time{"legal": march(3, 10), sla.StepTimer: march(5, 10)} {
@@ -63,7 +63,7 @@ func TestOnlyAStepGetsANewFirstDueDate(t *testing.T) {
 	}
 }
 
-func TestAlarmsComeInOrder(t *testing.T) {
+func TestNextAlarmReturnsAlarmsInTimeOrder(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
 	var timer sla.Timer
 	must(counter.Start(&timer, sla.Change{Limit: workingHours(16)}, sla.Terms{Target: workingHours(12)}, march(2, 10)))

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestErrorsAnswerTheCoarseAndTheFineQuestion(t *testing.T) {
+func TestTypedErrorsMatchTheirSentinelAndGiveDetails(t *testing.T) {
 	past := error(&PastError{District: "d1", NotBefore: time.Unix(0, 0).UTC()})
 	corrupt := error(&CorruptError{District: "d1", Seq: 3, Why: i18n.Text{EN: "a hash of the wrong length"}})
 	if !errors.Is(past, ErrPast) || errors.Is(past, ErrCorrupt) {

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestAnItemPutsTheGravestFindingFirst(t *testing.T) {
+func TestFindingGroupPutsGravestFindingFirst(t *testing.T) {
 	found := func(id string, severity finding.Severity, seconds float64, unit string) view.Finding {
 		return view.Finding{
 			ID: id, Title: id, Message: id + " at " + unit, Severity: severity, WorkingSeconds: seconds,

@@ -32,7 +32,7 @@ func wantSchema(t *testing.T, form view.Form, schema string) {
 	}
 }
 
-func TestAFormIsAFlatSchemaInItsOwnOrder(t *testing.T) {
+func TestFormMarshalsToFlatJSONSchemaInFieldOrder(t *testing.T) {
 	wantSchema(t, everyKeyword, `{"type": "object", "properties": {
 		"plate": {"title": "Plate", "description": "Like AB-12.", "type": "string", "minLength": 5, "maxLength": 8, "pattern": "^(?:[A-Z]+-[0-9]+)$"},
 		"weight": {"title": "Weight", "type": "number", "minimum": 0, "maximum": 7.5},
@@ -48,7 +48,7 @@ func TestAFormIsAFlatSchemaInItsOwnOrder(t *testing.T) {
 	wantSchema(t, nil, `{"type": "object", "properties": {}, "required": [], "additionalProperties": false}`)
 }
 
-func TestThePostRequiresAnAddress(t *testing.T) {
+func TestFormSchemaRequiresAddressForPostalDelivery(t *testing.T) {
 	form := view.Form{{Name: "result_by", Type: "string"}, {Name: "address", Type: "string", IsRequiredForPost: true}}
 	const schema = `{"type": "object", "properties": {"result_by": {"type": "string"}, "address": {"type": "string"}},
 		"required": [], "additionalProperties": false,
@@ -62,7 +62,7 @@ func TestThePostRequiresAnAddress(t *testing.T) {
 	}
 }
 
-func TestABoundWithoutAKeywordIsDescribed(t *testing.T) {
+func TestBoundWithoutSchemaKeywordGoesIntoDescription(t *testing.T) {
 	due := view.FormField{Name: "due", Title: "Due", Help: "Ask first.", Type: "string", Format: "date", Min: "2026-03-02", Limits: "Not before 02/03/2026."}
 	wantSchema(t, view.Form{due}, `{"type": "object", "properties": {
 		"due": {"title": "Due", "description": "Ask first. Not before 02/03/2026.", "type": "string", "format": "date"}

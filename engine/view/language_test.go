@@ -39,7 +39,7 @@ var technical = map[string]bool{
 }
 
 // Every English sentence is in the catalogue, or has a Vietnamese one next to it.
-func TestEverySentenceStandsInBothLanguages(t *testing.T) {
+func TestEverySentenceExistsInBothLanguages(t *testing.T) {
 	sentences := 0
 	for _, folder := range userFacing {
 		names, err := filepath.Glob(filepath.Join("../..", folder, "*.go"))
@@ -65,7 +65,7 @@ func TestEverySentenceStandsInBothLanguages(t *testing.T) {
 	}
 }
 
-func TestASentenceInOneLanguageIsNoticed(t *testing.T) {
+func TestLanguageCheckDetectsUntranslatedSentence(t *testing.T) {
 	for text, wrong := range map[string]int{
 		`say("không có hồ sơ", "there is no case")`:                               0,
 		`say("there is no case", "there is no case")`:                             1,

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestPeriods(t *testing.T) {
+func TestPeriodGivesDatesAndTitleOnlyIfValid(t *testing.T) {
 	for period, want := range map[view.Period]string{
 		"2028-02": "2028-02-01 2028-02-29 tháng 2/2028", "2026-Q4": "2026-10-01 2026-12-31 quý IV/2026", "2026": "2026-01-01 2026-12-31 năm 2026",
 		"2026-W10": "2026-03-02 2026-03-08 tuần 10/2026", "2026-W01": "2025-12-29 2026-01-04 tuần 1/2026", "2026-W53": "2026-12-28 2027-01-03 tuần 53/2026",

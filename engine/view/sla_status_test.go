@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestStandingAndOrderOfCases(t *testing.T) {
+func TestSLAStatusGivesHeadlineAndOrdersCasesByUrgency(t *testing.T) {
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
 		t.Fatal(err)

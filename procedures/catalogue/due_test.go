@@ -17,9 +17,9 @@ import (
 	shipped "github.com/motcua/motcua/procedures"
 )
 
-// TestDueDates checks every date that due-dates.md works out by hand. It opens and moves a
+// TestDueDatesMatchHandWorkedExamples checks every date that due-dates.md works out by hand. It opens and moves a
 // case as each row describes, and compares the due instant of its limit.
-func TestDueDates(t *testing.T) {
+func TestDueDatesMatchHandWorkedExamples(t *testing.T) {
 	b, err := os.ReadFile("due-dates.md")
 	if err != nil {
 		t.Fatal(err)

@@ -67,7 +67,7 @@ func TestCatalogueIsSound(t *testing.T) {
 }
 
 // Every move that needs a number refuses values below 1: nobody gets -3 copies.
-func TestNumbersHaveALeastValue(t *testing.T) {
+func TestNumberFieldsRefuseValuesBelowOne(t *testing.T) {
 	for _, m := range machines(t) {
 		transitions := []*procedure.Transition{m.Open}
 		for _, s := range m.States {
@@ -115,7 +115,7 @@ func machines(t *testing.T) []*procedure.Machine {
 }
 
 // Every state has a national status that matches its meaning.
-func TestNationalStatuses(t *testing.T) {
+func TestEveryStateHasMatchingNationalStatus(t *testing.T) {
 	for _, m := range machines(t) {
 		asked := map[string]bool{} // entered by a request for papers
 		for _, s := range m.States {
@@ -150,7 +150,7 @@ func TestNationalStatuses(t *testing.T) {
 
 // If a procedure has the state arrived, the time before the receipt has a limit, the legal
 // timers start with the receipt, and an office that is late can apologise.
-func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
+func TestTimeBetweenArrivalAndReceiptHasLimit(t *testing.T) {
 	for _, m := range machines(t) {
 		arrived := m.State("arrived")
 		if arrived == nil {

@@ -98,7 +98,7 @@ func holders(f *organisation.File, unit, role string) []string {
 
 // Every sample district can run every procedure: each role that holds a case
 // is held by somebody in every unit bound to it.
-func TestEveryDistrictRunsEverything(t *testing.T) {
+func TestEverySampleDistrictCanRunEveryProcedure(t *testing.T) {
 	files, all := samples(t)
 	for name, f := range files {
 		for _, m := range all {
@@ -139,7 +139,7 @@ func TestWardsDelegateOnlyToTheCity(t *testing.T) {
 }
 
 // Duties that must be separated have two people to do them.
-func TestDutiesCanBeSeparated(t *testing.T) {
+func TestSeparatedDutiesHaveTwoOfficers(t *testing.T) {
 	files, all := samples(t)
 	for name, f := range files {
 		for _, m := range all {
@@ -174,7 +174,7 @@ func TestDutiesCanBeSeparated(t *testing.T) {
 
 // A child is first held by a unit bound to its first owner role, in this
 // district or in the one that the binding names.
-func TestChildrenFindTheirDesk(t *testing.T) {
+func TestChildCasesFirstOwnerRoleIsBoundToUnit(t *testing.T) {
 	files, all := samples(t)
 	for name, f := range files {
 		for _, m := range all {

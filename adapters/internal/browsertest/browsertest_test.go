@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestAFormIsSentAndPlantedFaultsAreFound(t *testing.T) {
+func TestBrowserSubmitsFormAndDetectsInjectedPageDefects(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Security-Policy", "default-src 'self'")
 		if _, file, err := r.FormFile("f"); err == nil {
@@ -37,7 +37,7 @@ func TestAFormIsSentAndPlantedFaultsAreFound(t *testing.T) {
 	}
 }
 
-func TestAFormIsSentByKeyboard(t *testing.T) {
+func TestBrowserSubmitsFormByKeyboard(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, `<!doctype html><p>Sent: %s %s</p><svg><a href="/"><text y="20">Bar</text></a></svg>
 			<form><label>Name <input name="a"></label><label><input type="checkbox" name="b"> Sure</label>

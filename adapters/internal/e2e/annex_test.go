@@ -79,7 +79,7 @@ roles:
 
 // A province's officer imports a decision as it was published, and a remote ward issues a certificate under it with
 // the land office. Nobody writes a procedure's file, and no page runs a script.
-func TestFromTheWordFileToTheCertificate(t *testing.T) {
+func TestProcedureImportedFromWordFileIssuesCertificate(t *testing.T) {
 	b := browsertest.Start(t)
 	b.Scripts(false)
 	site := startLandProvince(t)

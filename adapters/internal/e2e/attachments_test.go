@@ -16,9 +16,9 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-func TestServersShareAFolder(t *testing.T) { serversShareAttachments(t, t.TempDir()) }
+func TestServersShareAttachmentsThroughFolder(t *testing.T) { serversShareAttachments(t, t.TempDir()) }
 
-func TestServersShareABucket(t *testing.T) {
+func TestServersShareAttachmentsThroughBucket(t *testing.T) {
 	server := s3test.Start(t)
 	for name, value := range server.Env {
 		t.Setenv(name, value)

@@ -15,7 +15,7 @@ import (
 )
 
 // The diagram of every shipped procedure is accepted by the tools of others.
-func TestDiagramsOpenInOtherTools(t *testing.T) {
+func TestBPMNDiagramsOpenInThirdPartyTools(t *testing.T) {
 	testenv.NeedFull(t)
 	browsertest.FromNPM(t, "bpmn-moddle", "package.json") // skips the test before anything is drawn
 

@@ -15,7 +15,7 @@ import (
 var update = flag.Bool("update", false, "take the README's screenshots again")
 
 // Building the sample city takes seconds, so the tests of its screens share one.
-func TestTheDemoInABrowser(t *testing.T) {
+func TestDemoInABrowserShowsOverdueCaseAndEachRole(t *testing.T) {
 	browsertest.Chromium(t)
 	started := startServer(t, "--demo", "--lang", "en")
 	site := strings.TrimSuffix(started["url"], "/")

@@ -215,7 +215,7 @@ func tryOpenings(t *testing.T, ward *engine.Client, name, actor string, count in
 	return tried, opened, true
 }
 
-func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
+func TestJSONSchemaValidatorAndEngineRejectSameFields(t *testing.T) {
 	testenv.NeedFull(t)
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
@@ -257,7 +257,7 @@ func TestAValidatorAndTheEngineNameTheSameBadFields(t *testing.T) {
 	}
 }
 
-func TestTheValidatorFindsAPlantedDifference(t *testing.T) {
+func TestSchemaComparisonDetectsInjectedDifference(t *testing.T) {
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
 	ward := openSampleDistricts(t, nil).Operator().InDistrict(formWard)
@@ -327,7 +327,7 @@ func bundleRenderer(t *testing.T, token string) string {
 	return site
 }
 
-func TestARendererDrawsAFormThatTheEngineAccepts(t *testing.T) {
+func TestFormRenderedFromSchemaIsAcceptedByEngine(t *testing.T) {
 	browsertest.Chromium(t)
 	t.Parallel()
 	eng := openSampleDistricts(t, folder.NewAttachments(t.TempDir()))

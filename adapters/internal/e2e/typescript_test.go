@@ -55,7 +55,7 @@ export function plantedInPortal(c: components["schemas"]["ApplicantCase"]) {
 
 // The TypeScript section of the HTTP guide is followed as it stands: a client is generated from the
 // server's description, its code is type-checked, and a page of another origin moves a case in a browser.
-func TestGuideForTypeScript(t *testing.T) {
+func TestTypeScriptGuideWorksAsWritten(t *testing.T) {
 	browsertest.Chromium(t)
 	var modules string
 	for _, name := range []string{"@types/node", "openapi-fetch", "openapi-typescript", "typescript", "esbuild"} {

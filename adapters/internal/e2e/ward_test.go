@@ -36,7 +36,7 @@ type wardStory struct {
 }
 
 // Everything that a ward must do to start and to keep going is done in the browser, without scripts.
-func TestAWardRunsItFromTheBrowser(t *testing.T) {
+func TestWardCanBeSetUpAndOperatedEntirelyInBrowser(t *testing.T) {
 	t.Setenv(envClockShift, clockShift.String())
 	w := &wardStory{T: t, admin: browsertest.Start(t), started: startServer(t, "--https", "127.0.0.1:0"), invitations: map[string]string{}}
 	w.admin.Scripts(false)

@@ -21,7 +21,7 @@ func workbookOf(t testing.TB, sheets int, name, shared, content string) string {
 	})
 }
 
-func TestAFileHasOneBudget(t *testing.T) {
+func TestSizeLimitAppliesToWholeFile(t *testing.T) {
 	const (
 		xml       = `<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">`
 		row       = `<row><c><v>1</v></c></row>`
@@ -51,7 +51,7 @@ func TestAFileHasOneBudget(t *testing.T) {
 	}
 }
 
-func TestTheNameOfASheetIsCut(t *testing.T) {
+func TestLongSheetNameIsTruncated(t *testing.T) {
 	book, err := ReadXLSX([]byte(workbookOf(t, 1, strings.Repeat("a", 100_000), "", "")))
 	if err != nil {
 		t.Fatal(err)
@@ -61,7 +61,7 @@ func TestTheNameOfASheetIsCut(t *testing.T) {
 	}
 }
 
-func TestABinaryWorkbookHasOneBudget(t *testing.T) {
+func TestSizeLimitAppliesToWholeBinaryWorkbook(t *testing.T) {
 	record := func(id int, words ...int) (data []byte) {
 		for _, word := range slices.Concat([]int{id, 2 * len(words)}, words) {
 			data = binary.LittleEndian.AppendUint16(data, uint16(word))

@@ -112,7 +112,7 @@ func binaryWorkbook(t testing.TB) []byte {
 	return content
 }
 
-func TestEveryFormatReadsTheSame(t *testing.T) {
+func TestEveryFileFormatYieldsSameRows(t *testing.T) {
 	cell := rapid.SampledFrom([]string{"", "Kinh tế, Hạ tầng", `Tổ "A"; B`, "Đỗ Thị Ễnh", "x < y & z", "Số 1/2"})
 	rapid.Check(t, func(t *rapid.T) {
 		rows, want := slices.Clone(staffRows), staffRead
@@ -136,7 +136,7 @@ func TestEveryFormatReadsTheSame(t *testing.T) {
 	})
 }
 
-func TestOdditiesOfRealFiles(t *testing.T) {
+func TestReadToleratesEncodingAndQuotingQuirks(t *testing.T) {
 	for name, c := range map[string]struct{ file, want string }{
 		"decomposed letters":     {norm.NFD.String(staffText), staffRead},
 		"blanks of every kind":   {"STT\u200b;\"Đơn\n vị\"\n\t1 ;  Một \u00a0 cửa \n", staffRead},
@@ -189,7 +189,7 @@ func TestHiddenRowsAreMarked(t *testing.T) {
 
 // The workbook is in the format of Excel 97. It has a cover, dates as numbers, a unit that is merged over three rows,
 // and more texts than one record holds.
-func TestBinaryWorkbook(t *testing.T) {
+func TestReadParsesExcel97Workbook(t *testing.T) {
 	text := describe(string(binaryWorkbook(t)))
 	if rows := strings.Count(text, "H99.31-261201-"); rows != 150 {
 		t.Fatalf("got %d rows, want 150", rows)
@@ -207,7 +207,7 @@ func TestBinaryWorkbook(t *testing.T) {
 }
 
 // Any file gives a result or a readable error.
-func TestHostileFiles(t *testing.T) {
+func TestHostileFilesYieldResultOrReadableError(t *testing.T) {
 	testenv.NeedFull(t)
 	const row = "<row><c><v>1</v></c></row>"
 	repeat := strings.Repeat

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTruncatedTextOfAFormulaIsDamage(t *testing.T) {
+func TestTruncatedFormulaTextIsReportedAsDamage(t *testing.T) {
 	w := &workbook{book: &Book{}, line: 1}
 	record := &recordReader{parts: [][]byte{{3, 0, 0, 'a'}}} // it announces three characters
 	if err := w.readRecord(recString, record); !errors.Is(err, ErrDamaged) {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-func TestManySmallElementsAreTooLarge(t *testing.T) {
+func TestWorkbookWithManySmallElementsExceedsSizeLimit(t *testing.T) {
 	const workbook = `<Relationship Id="w" Type="x/officeDocument" Target="xl/workbook.xml"/>`
 	manyParts := map[string]string{}
 	for i := range maxParts + 1 {

@@ -29,7 +29,7 @@ func (r *deadlineRecorder) SetWriteDeadline(deadline time.Time) error {
 }
 
 // The clock of this test is virtual.
-func TestATransferEarnsItsTime(t *testing.T) {
+func TestUploadAndDownloadDeadlinesGrowWithSize(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for size, want := range map[int]time.Duration{600: 30 * time.Second, 120 << 10: time.Minute, 8 << 20: 15 * time.Minute} {
 			w := &deadlineRecorder{ResponseWriter: httptest.NewRecorder()}

@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestClassify(t *testing.T) {
+func TestClassifyMapsErrorsToCodeAndHTTPStatus(t *testing.T) {
 	_, unparsed := timetext.ParseAsOf("soon", calendar.Vietnam.Zone())
 	for _, c := range []struct {
 		err    error
@@ -49,7 +49,7 @@ func TestClassify(t *testing.T) {
 }
 
 // Every refusal code has its own status and title.
-func TestEveryRefusalHasAStatus(t *testing.T) {
+func TestEveryRefusalCodeHasHTTPStatusAndTitle(t *testing.T) {
 	f, err := parser.ParseFile(token.NewFileSet(), "../../../engine/casefile/refusal.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestSearch(t *testing.T) {
+func TestSearchMatchesWordsIgnoringCaseAccentsAndOrder(t *testing.T) {
 	procedures := []Searchable{
 		{Title: "Đăng ký lại khai sinh", Code: "1.004884", Sector: "Hộ tịch"},
 		{Title: "Đăng ký khai sinh", Code: "1.001193", Sector: "Hộ tịch"},
@@ -36,7 +36,7 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-func TestPageOf(t *testing.T) {
+func TestPageOfReturnsRowsAndLinksForRequestedPage(t *testing.T) {
 	for query, want := range map[string]Pages{
 		"page=x":     {1, 50, 101, "", "?page=2"},
 		"page=2&q=a": {51, 100, 101, "?page=1&q=a", "?page=3&q=a"},

@@ -61,7 +61,7 @@ func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
 	}
 }
 
-func TestFreePorts(t *testing.T) {
+func TestFreePortReturnsPortInExpectedRange(t *testing.T) {
 	port, err := pgtest.FreePort()
 	if err != nil || port < 20000 || port >= 30000 {
 		t.Errorf("port %d, %v", port, err)

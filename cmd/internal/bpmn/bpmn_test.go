@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// TestCatalogue checks the geometry of every shipped procedure. Package adapters/internal/e2e shows the same diagrams
+// TestDiagramOfEveryShippedProcedureHasValidGeometry checks the geometry of every shipped procedure. Package adapters/internal/e2e shows the same diagrams
 // to the tools of others.
-func TestCatalogue(t *testing.T) {
+func TestDiagramOfEveryShippedProcedureHasValidGeometry(t *testing.T) {
 	for i, name := range procedures.Names() {
 		b, _ := procedures.Load(name)
 		m, d, diags := source.Procedure(name, b, procedures.Load)

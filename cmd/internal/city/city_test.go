@@ -78,7 +78,7 @@ func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
 }
 
 // Cities pass an audit and produce every kind of entry. One seed may lack a kind, so several are tried.
-func TestCitiesAreSoundAndComplete(t *testing.T) {
+func TestSimulatedCitiesPassAuditAndProduceEveryEntryKind(t *testing.T) {
 	testenv.NeedFull(t)
 	missing := map[journal.Kind]bool{
 		journal.Claimed: true, journal.Assigned: true, journal.Forwarded: true, journal.Moved: true, journal.Stayed: true,
@@ -111,7 +111,7 @@ func TestCitiesAreSoundAndComplete(t *testing.T) {
 }
 
 // The simulation works with a procedure that does not ship.
-func TestAnyProcedureIsPlayed(t *testing.T) {
+func TestSimulationRunsCustomProcedure(t *testing.T) {
 	const text = `
 language: 1
 procedure: lost-dog

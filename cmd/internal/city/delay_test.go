@@ -3,7 +3,7 @@ package city
 import "testing"
 
 // Doubt about a unit's share does not cast doubt on its idleness.
-func TestMergeDelays(t *testing.T) {
+func TestMergeDelaysKeepsIdlenessCertainDespiteAmbiguousShare(t *testing.T) {
 	part := func(indicator, ambiguous string) Label {
 		return Label{Case: "a", Indicator: indicator, Units: []string{"desk"}, Ambiguous: ambiguous}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // A live city has a loop to show, and goes on after a visitor has stopped a ward's procedures.
-func TestALiveCityHasALoopAndOutlivesItsVisitors(t *testing.T) {
+func TestLiveCityHasLoopAndContinuesAfterVisitorStopsProcedures(t *testing.T) {
 	files, err := city.SampleDistricts(1)
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,7 @@ func (s *withoutCursors) Log(ctx context.Context, district string, after int64) 
 }
 
 // Reading only the cases of a period changes no report, in a city with corrections, reopenings, migrations and mergers.
-func TestAPeriodGivesTheSameAsTheWholeLog(t *testing.T) {
+func TestReportFromCasesOfPeriodEqualsReportFromWholeLog(t *testing.T) {
 	testenv.NeedFull(t)
 	ctx := t.Context()
 	st := memory.New(memory.Config{Virtual: true})

@@ -39,7 +39,7 @@ func TestRedactRemovesPasswords(t *testing.T) {
 }
 
 // An address in another program's form must not become a SQLite file.
-func TestAnAddressIsNoFile(t *testing.T) {
+func TestForeignDatabaseAddressIsNotTreatedAsSQLiteFile(t *testing.T) {
 	for _, address := range []string{
 		"host=127.0.0.1 port=5432 user=motcua dbname=motcua", "dbname = motcua", "127.0.0.1:5432", "localhost:5432/motcua", "[::1]:5432",
 		"motcua@db.example:5432/motcua", "db1:5432,db2:5432", "motcua:secret@db/motcua",
@@ -58,7 +58,7 @@ func TestAnAddressIsNoFile(t *testing.T) {
 	}
 }
 
-func TestTheWrongFolderOfAttachmentsKeepsItsHint(t *testing.T) {
+func TestWrongAttachmentFolderErrorKeepsItsOwnHint(t *testing.T) {
 	err := errs.New(errs.ErrInvalid, "the attachments of this database are not in this folder or bucket").
 		WithHint("all servers of one database must use the same folder or bucket for attachments").
 		About(errs.NounDocument)

@@ -39,7 +39,7 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 }
 
 // The command line overrides the environment, which overrides the file. The listing shows each source and no password.
-func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
+func TestSettingsFollowPrecedenceAndListTheirSource(t *testing.T) {
 	env := map[string]string{
 		"MOTCUA_PUBLIC_URL":  "https://other.example",
 		"MOTCUA_DB":          "postgres://an:hunter2@h/d",
@@ -70,7 +70,7 @@ func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
 }
 
 // All faults in the settings are reported at once.
-func TestSettingsTellAllFaults(t *testing.T) {
+func TestSettingsReportAllErrorsAtOnce(t *testing.T) {
 	_, err := configured(t, "lisen: 127.0.0.1:1\ndemo: perhaps\npublic-url:\n", map[string]string{"NO_DOOR": "1"})
 	if err == nil ||
 		!strings.Contains(err.Error(), "no door") ||

@@ -158,7 +158,7 @@ func sharedLog(t testing.TB, name string) []byte {
 
 // Every figure of the public logs, in every perspective, agrees with the second
 // computation. The largest log would only add time; TestSampleLogsGiveKnownFigures covers it.
-func TestSampleLogsAgree(t *testing.T) {
+func TestSampleLogFiguresMatchReferenceImplementation(t *testing.T) {
 	for file, units := range map[string][]string{
 		"wabo_receipt.xes.gz":             {"org:group", "org:resource", "concept:name"},
 		"bpic2013_closed_problems.xes.gz": {"organization involved", "org:group", "org:role", "org:resource", "product", "impact"},
@@ -234,7 +234,7 @@ func attribute(t *rapid.T, b *strings.Builder, tag, key string, value *rapid.Gen
 }
 
 // Random logs with every irregularity that the definitions cover agree too.
-func TestRandomLogsAgree(t *testing.T) {
+func TestRandomLogFiguresMatchReferenceImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var b strings.Builder
 		b.WriteString("<log><global scope='event'><string key='org:group' value='X'/></global>")

@@ -59,7 +59,7 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 }
 
 // Whatever the detector, the events that a finding cites show it without any of the others.
-func TestCitedEventsAloneShowTheFinding(t *testing.T) {
+func TestEvidenceEventsAloneReproduceFinding(t *testing.T) {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
 		t.Fatal(err)

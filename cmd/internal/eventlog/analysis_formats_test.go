@@ -64,7 +64,7 @@ func asOCEL(t *testing.T, log nLog, unit string) *bytes.Buffer {
 	return bytes.NewBuffer(b)
 }
 
-func TestFormatsAgree(t *testing.T) {
+func TestAnalysisIsSameForEveryLogFormat(t *testing.T) {
 	var xes bytes.Buffer
 	if err := eventlog.GenerateXES(&xes, 40, 12); err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func TestFormatsAgree(t *testing.T) {
 	checkFormatsAgree(t, xes.Bytes(), "generated.xes", "org:group")
 }
 
-func TestSampleFormatsAgree(t *testing.T) {
+func TestSampleLogAnalysisIsSameForEveryFormat(t *testing.T) {
 	for file, unit := range map[string]string{"wabo_receipt.xes.gz": "org:group", "running_example.xes": "org:resource"} {
 		checkFormatsAgree(t, sharedLog(t, file), file, unit)
 	}

@@ -37,7 +37,7 @@ func straightCase(id string) []string {
 	return []string{id + ",2026-03-02,Desk", id + ",2026-03-02,Land", id + ",2026-03-03,Land", id + ",2026-03-04,Chair"}
 }
 
-func TestNewestFirstLogInventsNoReturn(t *testing.T) {
+func TestNewestFirstLogProducesNoFalseReturns(t *testing.T) {
 	for _, cases := range []int{1, 3000} { // 3000 cases are more than the sample that decides the direction
 		var oldestFirst []string
 		for id := range cases {
@@ -61,7 +61,7 @@ func TestNewestFirstLogInventsNoReturn(t *testing.T) {
 }
 
 // The newest case comes first in the file, and all its events have one date.
-func TestCaseOfOneDayFollowsTheDirectionOfTheLog(t *testing.T) {
+func TestSameDayEventsAreOrderedByDirectionOfLog(t *testing.T) {
 	rows := append(straightCase("old"), "new,2026-03-05,Desk", "new,2026-03-05,Land")
 	slices.Reverse(rows)
 

@@ -30,7 +30,7 @@ func openAll(r io.Reader, name string, o Options) ([]*Trace, Log, error) {
 	return traces, log, nil
 }
 
-func TestCSVGivesTheTracesOfXES(t *testing.T) {
+func TestCSVYieldsSameTracesAsXES(t *testing.T) {
 	const doc = "\xef\xbb\xbfcase:concept:name,concept:name,time:timestamp,org:group,case:due\r\n" +
 		"b,\"look, \"\"twice\"\"\",2020-01-01T08:00:00+01:00,A,1\r\n" +
 		"a,look,2020-01-01 08:00:00Z,\" B\nC \",2\r\n" +
@@ -75,7 +75,7 @@ func TestCSVKeepsCellsAsTheyAre(t *testing.T) {
 }
 
 // Where numbers have a comma, as in Viet Nam, spreadsheets write semicolons.
-func TestCSVOfSpreadsheets(t *testing.T) {
+func TestCSVReaderAcceptsSpreadsheetSeparators(t *testing.T) {
 	for _, doc := range []string{
 		"case:concept:name;a,b\n", // a comma is a comma
 		"case:concept:name;\"a,b\"\n1;x,y\n",
@@ -94,7 +94,7 @@ func TestCSVOfSpreadsheets(t *testing.T) {
 	}
 }
 
-func TestCSVKeepsOnlyWhatIsWanted(t *testing.T) {
+func TestCSVReaderKeepsOnlyRequestedColumns(t *testing.T) {
 	traces, log, err := openAll(strings.NewReader("id,a,b,a,t\n1,x,y,z,0\n"), "log.csv", Options{Case: "id", Only: []string{"a", "t"}, Instant: "t"})
 	if err != nil {
 		t.Fatal(err)
@@ -141,7 +141,7 @@ func TestHostileCSVIsRefused(t *testing.T) {
 }
 
 // Only the wanted columns are buffered, and equal cells only once.
-func TestCSVHoldsLittle(t *testing.T) {
+func TestCSVReaderBuffersOnlyRequestedColumnsAndInternsCells(t *testing.T) {
 	const rows = 100_000
 	in := &repeat{head: "case:concept:name,a,b,c\n", unit: "12,the same text,some other text that nobody wants,and more of it\n", n: rows}
 	var before, after runtime.MemStats
@@ -164,7 +164,7 @@ func TestCSVHoldsLittle(t *testing.T) {
 }
 
 // However the rows of cases are mixed, each case comes out as it is.
-func TestScatteredRowsComeTogether(t *testing.T) {
+func TestInterleavedCSVRowsAreGroupedByCase(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ids := rapid.SliceOfN(rapid.SampledFrom([]string{"", "1", "NA", "a\n,\"", "é"}), 0, 40).Draw(t, "ids")
 		var b bytes.Buffer
@@ -203,7 +203,7 @@ func TestScatteredRowsComeTogether(t *testing.T) {
 }
 
 // A name is the same in composed and in decomposed Unicode.
-func TestLettersTakenApartArePutTogether(t *testing.T) {
+func TestDecomposedUnicodeNamesAreNormalised(t *testing.T) {
 	text := "case,activity,time," + norm.NFD.String("Đơn vị") + "\r\n" +
 		"1,a,2026-03-02 09:00," + norm.NFD.String("Một cửa") + "\r\n" +
 		"1,b,2026-03-03 09:00,Một cửa\r\n"

@@ -15,7 +15,7 @@ var lines = cmpopts.IgnoreFields(Event{}, "Line")
 
 // A column of times in any format is read correctly, provided that some day is past the
 // 12th.
-func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
+func TestDateFormatIsInferredFromColumn(t *testing.T) {
 	layouts := map[string]DateOrder{
 		"2006-01-02 15:04:05": "", "2006/01/02 15:04": "", "2006-01-02T15:04:05.000+07:00": "",
 		"02/01/2006 15:04": "dd/mm/yyyy", "2.1.2006 15:04:05": "dd/mm/yyyy", "01/02/2006 15:04:05Z": "mm/dd/yyyy", "2006-02-01 15:04": "yyyy/dd/mm",
@@ -59,7 +59,7 @@ func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
 	})
 }
 
-func TestDatesThatCouldBeEither(t *testing.T) {
+func TestAmbiguousDatesAreDayFirstUnlessOrderIsGiven(t *testing.T) {
 	const doc = "case:concept:name,time:timestamp,due\n1,02/03/2026 08:00,05/06/2026\n1,nonsense,\n"
 	american := DateOrder("mm/dd/yyyy")
 	for _, c := range []struct {
@@ -80,7 +80,7 @@ func TestDatesThatCouldBeEither(t *testing.T) {
 	}
 }
 
-func TestParseDateOrder(t *testing.T) {
+func TestParseDateOrderAcceptsOnlyKnownOrders(t *testing.T) {
 	for in, want := range map[string]DateOrder{"dd/mm/yyyy hh:mm": "dd/mm/yyyy", "M-D-YYYY": "mm/dd/yyyy", "yyyy-mm-dd": "", "yyyy.dd.mm": "yyyy/dd/mm"} {
 		if got, ok := ParseDateOrder(in); !ok || got != want {
 			t.Errorf("ParseDateOrder(%q) = %q, %v; want %q, true", in, got, ok, want)

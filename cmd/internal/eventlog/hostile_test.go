@@ -143,7 +143,7 @@ func TestHostileFilesAreRefused(t *testing.T) {
 	}
 }
 
-func TestLimitsAreExact(t *testing.T) {
+func TestSizeLimitRejectsFileOneByteTooLong(t *testing.T) {
 	l := Limits{Total: int64(len(good))}
 	if _, err := readAll(good, Options{Limits: l}); err != nil {
 		t.Error(err)
@@ -154,7 +154,7 @@ func TestLimitsAreExact(t *testing.T) {
 	}
 }
 
-func TestMemoryIsBounded(t *testing.T) {
+func TestReaderMemoryIsBounded(t *testing.T) {
 	const traces = 200_000
 	in := &repeat{
 		head: "<log>",

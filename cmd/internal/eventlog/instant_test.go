@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestInstant(t *testing.T) {
+func TestInstantParsesValidTimestampsAndRejectsOthers(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"2011-10-11T13:45:40.276+02:00", "2011-10-11T11:45:40.276Z"},
 		{"2011-10-11 13:45:40.276+0200", "2011-10-11T11:45:40.276Z"},
@@ -52,7 +52,7 @@ func TestInstant(t *testing.T) {
 }
 
 // Any instant, written with any offset, parses to that instant.
-func TestInstantReadsWhatIsWritten(t *testing.T) {
+func TestInstantRoundTripsWithAnyOffset(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone := time.FixedZone("", 60*rapid.IntRange(-1439, 1439).Draw(t, "minutes"))
 		at := time.Unix(rapid.Int64Range(-62135500000, 253402200000).Draw(t, "seconds"), rapid.Int64Range(0, 999_999_999).Draw(t, "nanos")).In(zone)

@@ -24,7 +24,7 @@ units:
 `
 
 // A mapping file means the same whatever program saved it.
-func TestParseMappingAsItIsMeant(t *testing.T) {
+func TestParseMappingIgnoresEditorDifferences(t *testing.T) {
 	text := strings.Replace(full, "Group 1", "Tổ một cửa", 1)
 	got, err := ParseMapping("permit.mapping.yaml", []byte("\ufeff"+strings.ReplaceAll(norm.NFD.String(text), "\n", "\r\n")))
 	if err != nil || got.Units[0].Values["Tổ một cửa"] != "desk" {
@@ -32,7 +32,7 @@ func TestParseMappingAsItIsMeant(t *testing.T) {
 	}
 }
 
-func TestParseMapping(t *testing.T) {
+func TestParseMappingReadsEveryField(t *testing.T) {
 	got, err := ParseMapping("permit.mapping.yaml", []byte(full))
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +50,7 @@ func TestParseMapping(t *testing.T) {
 	}
 }
 
-func TestBrokenMappings(t *testing.T) {
+func TestParseMappingRejectsInvalidFiles(t *testing.T) {
 	head := "mapping: 1\n"
 	for _, c := range []struct{ text, want string }{
 		{"", "expected exactly one YAML document"},

@@ -22,7 +22,7 @@ const ocelDoc = `{
  ]
 }`
 
-func TestReadOCEL(t *testing.T) {
+func TestOCELReaderGroupsEventsIntoTracesAndCountsOrphans(t *testing.T) {
 	got, log, err := openAll(strings.NewReader(byteOrderMark+ocelDoc), "-", Options{Case: "case"})
 	if err != nil {
 		t.Fatal(err)

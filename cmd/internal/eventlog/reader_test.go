@@ -23,7 +23,7 @@ func readAll(doc string, o Options) ([]*Trace, error) {
 	return traces, nil
 }
 
-func TestReadEverythingXESCanSay(t *testing.T) {
+func TestXESReaderHandlesEveryConstruct(t *testing.T) {
 	const doc = "\xef\xbb\xbf" + `<?xml version="1.0" encoding="utf-8" standalone='yes'?>
 <!-- a comment with <tags> and quotes ' " -->
 <x:log xes.version="1849.2016" xmlns:x="http://www.xes-standard.org">
@@ -96,7 +96,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 	}
 }
 
-func TestEncodingsOfXES(t *testing.T) {
+func TestXESReaderAcceptsUTF8AndASCIIDeclarations(t *testing.T) {
 	for _, head := range []string{
 		"",
 		byteOrderMark,
@@ -115,7 +115,7 @@ func TestEncodingsOfXES(t *testing.T) {
 }
 
 // A literal line end in a value becomes a line feed; a character reference stays.
-func TestBlanksInValues(t *testing.T) {
+func TestXESReaderNormalisesLiteralLineEndsInValues(t *testing.T) {
 	traces, err := readAll("<log><trace><string key='concept:name' value='a\r\nb\tc\rd&#13;&#10;e'/></trace></log>", Options{})
 	if err != nil || traces[0].ID() != "a\nb\tc\nd\r\ne" {
 		t.Errorf("ID of the trace = %q, %v; want %q", traces[0].ID(), err, "a\nb\tc\nd\r\ne")

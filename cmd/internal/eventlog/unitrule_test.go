@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestUnitRules(t *testing.T) {
+func TestUnitRulesDeriveUnitNamesFromAttributes(t *testing.T) {
 	m, err := ParseMapping("x.yaml", []byte(`
 mapping: 1
 attributes: {case: Case ID}
@@ -60,7 +60,7 @@ units:
 	}
 }
 
-func TestUnitRulesThatCannotBe(t *testing.T) {
+func TestInvalidUnitRulesAreRejected(t *testing.T) {
 	for _, c := range []struct{ doc, want string }{
 		{"units: {a: {from: x, match: '('}}", "not a regular expression"},
 		{"units: {a: {match: x}}", "from is missing"},
@@ -78,7 +78,7 @@ func TestUnitRulesThatCannotBe(t *testing.T) {
 }
 
 // The examples of event-logs.md parse.
-func TestMappingOfTheDescription(t *testing.T) {
+func TestMappingExamplesInGuideParse(t *testing.T) {
 	b, err := os.ReadFile("../../motcua/docs/reference/event-logs.md")
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func TestMappingOfTheDescription(t *testing.T) {
 }
 
 // Names that look the same are one office or officer, shown as the log first spells them.
-func TestLookAlikeNamesAreOne(t *testing.T) {
+func TestLookAlikeNamesAreMergedUnderFirstSpelling(t *testing.T) {
 	spellings := []string{"\u00d0ịa chính", "Địa chính", "Địa\u00a0chính\u200b", "Đị\u0430 chính"}
 	for _, rule := range []UnitRule{
 		AttributeRule("u"),

@@ -24,7 +24,7 @@ const ocel = `{"eventTypes": [{"name": "x", "attributes": [{"name": "n", "type":
 "objects": [{"id": "k", "type": "c", "attributes": [{"name": "d", "value": "2020-01-01T00:00:00Z", "time": "1970-01-01T00:00:00Z"}], "relationships": []}]}`
 
 // One fault is planted in a good log, and must be noticed.
-func TestPlantedFaultsAreNoticed(t *testing.T) {
+func TestValidationDetectsInjectedLogErrors(t *testing.T) {
 	for _, c := range []struct {
 		judge func([]byte) error
 		doc   string

@@ -84,7 +84,7 @@ func alternates(visits []unit) bool {
 
 // The walk, fed one event at a time and case after case, agrees with the
 // quadratic reading of each whole case.
-func TestWalkAgreesWithTheDefinitions(t *testing.T) {
+func TestWalkMatchesNaiveImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var w eventlog.Walk
 		for range rapid.IntRange(1, 4).Draw(t, "cases") {
@@ -108,7 +108,7 @@ func TestWalkAgreesWithTheDefinitions(t *testing.T) {
 	})
 }
 
-func TestSteps(t *testing.T) {
+func TestWalkReportsHandoversAndPingPongPerVisit(t *testing.T) {
 	var w eventlog.Walk
 	w.Enter(3) // of a case before
 	w.Begin()
@@ -131,7 +131,7 @@ func TestSteps(t *testing.T) {
 	}
 }
 
-func TestAVisitAllocatesNothing(t *testing.T) {
+func TestWalkAllocatesNothingPerVisit(t *testing.T) {
 	var w eventlog.Walk
 	visit := func() {
 		w.Begin()

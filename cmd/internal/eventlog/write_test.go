@@ -217,7 +217,7 @@ func asOCEL(id string, attrs []Attribute) []Attribute {
 }
 
 // Invalid names that become equal in JSON are declared once.
-func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
+func TestNamesThatCollideInJSONAreDeclaredOnce(t *testing.T) {
 	var b bytes.Buffer
 	w := newOCELWriter(&b, spool(t), objectKey{"org:group", "office", "assignee"})
 	trace := &Trace{Attrs: []Attribute{{Key: "concept:name", Text: "1"}}}
@@ -237,7 +237,7 @@ func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
 	}
 }
 
-func TestWritersRefuseHalfACase(t *testing.T) {
+func TestWritersRejectIncompleteTraces(t *testing.T) {
 	at := Attribute{Key: "time:timestamp", Kind: Date, Text: "2020-01-01T00:00:00Z"}
 	id, name := Attribute{Key: "concept:name", Text: "1"}, Attribute{Key: "concept:name", Text: "look"}
 	for want, trace := range map[string]*Trace{
@@ -261,7 +261,7 @@ func TestWritersRefuseHalfACase(t *testing.T) {
 }
 
 // Nothing of a case is kept once it is written.
-func TestWritersForgetCases(t *testing.T) {
+func TestWritersRetainNoMemoryOfWrittenCases(t *testing.T) {
 	f := spool(t)
 	for name, write := range map[string]func() func(*Trace) error{
 		"XES": func() func(*Trace) error { return newXESWriter(io.Discard).Write },

@@ -440,7 +440,7 @@ func (w *town) compareTransitions(reader, path string, next []view.Option) {
 
 // Whoever asks, page and API show the same personal values and offer the same moves. A move that
 // is called possible is accepted, and one that is called impossible is refused.
-func TestPageAndAPIAgree(t *testing.T) {
+func TestPageAndAPIShowSameValuesAndTransitions(t *testing.T) {
 	counts := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		w := newTown(t, counts)

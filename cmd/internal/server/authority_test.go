@@ -30,7 +30,7 @@ func verify(leaf, issuer, root *x509.Certificate, host string, use x509.ExtKeyUs
 }
 
 // A thief has all files of the server. The desks' system may even ignore the limits of a root.
-func TestTheRootVouchesForNoOtherSite(t *testing.T) {
+func TestRootCertificateCannotSignForOtherSites(t *testing.T) {
 	now := time.Now()
 	for _, host := range []string{"192.168.1.5", "motcua.ward.example", "fd00::5"} {
 		folder := t.TempDir()
@@ -65,7 +65,7 @@ func TestTheRootVouchesForNoOtherSite(t *testing.T) {
 }
 
 // Desks install the root once, and it holds for years of running and restarts.
-func TestTheOwnCertificateIsRenewed(t *testing.T) {
+func TestSelfIssuedCertificateIsRenewedUnderSameRoot(t *testing.T) {
 	const host = "192.168.1.5"
 	now, folder := time.Now(), t.TempDir()
 	a := mustOpenAuthority(t, folder, host, &now)

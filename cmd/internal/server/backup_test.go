@@ -67,7 +67,7 @@ func (n nightly) ensure(day int) (names []string) {
 	return names
 }
 
-func TestABackupWithADamagedCaseDisplacesNone(t *testing.T) {
+func TestBackupWithDamagedCaseDeletesNoOlderBackup(t *testing.T) {
 	b := newNightly(t, t.TempDir(), nil).setUp()
 	for day := 1; day <= 14; day++ {
 		b.ensure(day)
@@ -94,7 +94,7 @@ func TestABackupWithADamagedCaseDisplacesNone(t *testing.T) {
 }
 
 // A backup is made once a night, or later if the machine was off. A failed one is retried.
-func TestACopyEachNight(t *testing.T) {
+func TestBackupRunsNightlyAndRetriesAfterFailure(t *testing.T) {
 	b := newNightly(t, t.TempDir(), nil).setUp()
 	made, broken, write := 0, false, b.Write
 	b.Write = func(ctx context.Context, file string) ([]view.DamagedCase, error) {

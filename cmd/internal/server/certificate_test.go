@@ -33,7 +33,7 @@ func newCertificate(t *testing.T, name string, days int) (certificate, key []byt
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})
 }
 
-func TestACertificateIsAnnouncedAndThenReloaded(t *testing.T) {
+func TestExpiringCertificateRaisesAlertAndReplacementIsReloaded(t *testing.T) {
 	folder := t.TempDir()
 	settings := server.Settings{Certificate: filepath.Join(folder, "certificate.pem"), Key: filepath.Join(folder, "key.pem")}
 	certificate, key := newCertificate(t, "old", 1)

@@ -26,7 +26,7 @@ import (
 )
 
 // After a jump every door says what the server saw, and an administrator confirms the clock on a page.
-func TestAServerWithAnUntrustedClockSaysWhatToDo(t *testing.T) {
+func TestClockJumpIsReportedUntilAdministratorConfirmsClock(t *testing.T) {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

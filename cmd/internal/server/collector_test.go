@@ -7,7 +7,7 @@ import (
 )
 
 // A large heap gets Go's default, so that pacing costs no more than minHeapGrowth.
-func TestOnlyASmallHeapMayGrowMore(t *testing.T) {
+func TestGCPercentIsRaisedOnlyForSmallHeap(t *testing.T) {
 	for live, want := range map[uint64]int{0: 400, 8 << 20: 400, 24 << 20: 200, 48 << 20: 100, 1 << 30: 100} {
 		if got := gcPercent(live); got != want {
 			t.Errorf("%d bytes: GOGC %d, want %d", live, got, want)
@@ -15,7 +15,7 @@ func TestOnlyASmallHeapMayGrowMore(t *testing.T) {
 	}
 }
 
-func TestTheCollectorIsPacedAtOnce(t *testing.T) {
+func TestPaceCollectorSetsGCPercentBeforeFirstTick(t *testing.T) {
 	const unpaced = 99 // less than any result of gcPercent
 	t.Setenv("GOGC", "")
 	original := debug.SetGCPercent(unpaced)

@@ -28,7 +28,7 @@ func (c *closable) Close() error {
 
 // Four connections may be without a header. Callers 0 and 2 send theirs, so the seventh
 // caller displaces caller 1, and the eighth caller 3.
-func TestSlowHeadersMakeRoomForNewCallers(t *testing.T) {
+func TestConnectionsWithSlowHeadersAreEvictedForNewCallers(t *testing.T) {
 	web := &http.Server{}
 	takeTurnsWhenCrowded(web, 8, newWaitingRoom(4))
 
@@ -53,7 +53,7 @@ func TestSlowHeadersMakeRoomForNewCallers(t *testing.T) {
 
 // Three bodies may be unfinished. Caller 0 has sent a megabyte of an upload, caller 1 a whole form, and the others a
 // byte. So the fifth caller displaces caller 2, and the sixth caller 3.
-func TestSlowBodiesMakeRoomForNewCallers(t *testing.T) {
+func TestConnectionsWithSlowBodiesAreEvictedForNewCallers(t *testing.T) {
 	toRead := []int64{1 << 20, 4 << 20, 1, 1, 1, 1}
 	var turn int
 	web := &http.Server{
@@ -79,7 +79,7 @@ func TestSlowBodiesMakeRoomForNewCallers(t *testing.T) {
 	}
 }
 
-func TestAnUnreadResponseMakesRoomForAnother(t *testing.T) {
+func TestConnectionWithUnreadResponseIsEvictedForAnother(t *testing.T) {
 	room := newWaitingRoom(1)
 	write := func() (caller net.Conn, result chan error) {
 		own, caller := net.Pipe()
@@ -104,7 +104,7 @@ func TestAnUnreadResponseMakesRoomForAnother(t *testing.T) {
 
 // A megabyte is worth 256 seconds, but keeps its sender ahead for only five. So after a pause of four seconds it is a
 // newcomer who makes room for the next, and after six the sender.
-func TestAStalledBodyLosesItsLead(t *testing.T) {
+func TestUploadThatStallsLosesProtectionFromEviction(t *testing.T) {
 	for pause, wantDisplaced := range map[time.Duration]bool{4 * time.Second: false, 6 * time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
 			var sender, newcomer, next closable
@@ -125,7 +125,7 @@ func TestAStalledBodyLosesItsLead(t *testing.T) {
 
 // Two bodies may be unfinished, and each request of a connection counts. The first caller's body is complete while its
 // handler works, so it takes no place. The second caller stalls in two bodies, and is displaced by the third.
-func TestSlowBodiesOfHTTP2MakeRoomForNewCallers(t *testing.T) {
+func TestSlowHTTP2BodiesAreEvictedForNewCallers(t *testing.T) {
 	arrived, released := make(chan struct{}, 4), make(chan struct{})
 	site := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = r.Body.Read(make([]byte, 1)) // every caller sends one byte

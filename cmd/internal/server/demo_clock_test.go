@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestTheDemoKeepsToWorkingTimeAndPauses(t *testing.T) {
+func TestDemoClockSkipsNonWorkingTimeAndCanBePaused(t *testing.T) {
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
 		t.Fatal(err)

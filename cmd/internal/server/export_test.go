@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestAWardsAuditorTakesItsAuditCopy(t *testing.T) {
+func TestWardAuditorCanDownloadAuditCopy(t *testing.T) {
 	ctx := t.Context()
 	check := func(err error) {
 		t.Helper()

@@ -16,7 +16,7 @@ import (
 
 // Each caller sends 10 kB of a header, and the budget is 64 kB. So at most six of twenty can stay connected, and the
 // others are closed although the server would wait for them.
-func TestUnfinishedHeadersShareABudget(t *testing.T) {
+func TestUnfinishedHeadersShareOneMemoryLimit(t *testing.T) {
 	const request = "GET / HTTP/1.1\r\nHost: localhost\r\n"
 	unfinished := request + "Filler: " + strings.Repeat("x", 10<<10)
 

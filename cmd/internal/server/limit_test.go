@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-func TestAnAnonymousBodyIsSmall(t *testing.T) {
+func TestAnonymousRequestBodyHasSmallSizeLimit(t *testing.T) {
 	s, err := server.New(t.Context(), server.Settings{}, server.Backend{Engine: newNightly(t, "", nil).setUp().Engine}, slog.New(slog.DiscardHandler))
 	must(t, err)
 	for _, path := range []string{"/sign-in", "/password"} {
@@ -40,7 +40,7 @@ func TestAnAnonymousBodyIsSmall(t *testing.T) {
 }
 
 // More callers than there are connections each send a request, and then keep their connection open.
-func TestIdleCallersKeepNobodyOut(t *testing.T) {
+func TestIdleConnectionsDoNotBlockNewCallers(t *testing.T) {
 	url, _, _, _ := serving(t, http.NotFoundHandler())
 	for i := range 4200 {
 		c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(url, "http://"))

@@ -2,7 +2,7 @@ package server
 
 import "testing"
 
-func TestApplicantsAreSentOnlyWhereTheyCanGo(t *testing.T) {
+func TestNotificationsTreatPrivateOrSelfSignedURLAsInternal(t *testing.T) {
 	own, acme := &HTTPSListener{root: []byte("root")}, &HTTPSListener{}
 	for _, c := range []struct {
 		settings Settings

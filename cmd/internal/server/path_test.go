@@ -50,7 +50,7 @@ func openWard(t *testing.T, config engine.Config) *engine.Engine {
 var reference = regexp.MustCompile(`([\w-]+)="([/?][^"]*)"|(url)\(([^)#]+)\)`)
 
 // Under a path, nothing that a browser or a program is told leads out of it.
-func TestAServerUnderAPath(t *testing.T) {
+func TestServerUnderPathPrefixKeepsAllLinksInsidePrefix(t *testing.T) {
 	const site = "https://province.example/wards/motcua"
 	eng := openWard(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
 	var log bytes.Buffer

@@ -39,7 +39,7 @@ procedures: {civil-status-extract: {}}
 	return eng
 }
 
-func TestApplyingNeedsAWayToSignIn(t *testing.T) {
+func TestApplyingOnlineRequiresSignInMethod(t *testing.T) {
 	eng := onlineWard(t)
 	for name, c := range map[string]struct {
 		settings server.Settings
@@ -68,7 +68,7 @@ func TestApplyingNeedsAWayToSignIn(t *testing.T) {
 	}
 }
 
-func TestTheFlagsOfTheApplicantsProviderGoTogether(t *testing.T) {
+func TestApplicantIdentityProviderFlagsMustBeSetTogether(t *testing.T) {
 	for _, provider := range []httpapi.OpenID{{Issuer: "https://id.example"}, {ClientID: "motcua", ClientSecret: "s"}} {
 		settings := server.Settings{Listen: "127.0.0.1:8080", ApplicantOpenID: provider}
 		if diags := settings.Check(); len(diags) != 1 || !strings.Contains(diags[0].EN, "--applicant-openid-issuer") {
@@ -77,7 +77,7 @@ func TestTheFlagsOfTheApplicantsProviderGoTogether(t *testing.T) {
 	}
 }
 
-func TestTheTitleOfAProviderNeedsItsIssuer(t *testing.T) {
+func TestIdentityProviderTitleRequiresIssuer(t *testing.T) {
 	settings := server.Settings{Listen: "127.0.0.1:8080", OpenIDTitle: "Provincial login"}
 	if diags := settings.Check(); len(diags) != 1 || !strings.Contains(diags[0].EN, "--openid-issuer") {
 		t.Errorf("the faults are %v", diags)

@@ -53,7 +53,7 @@ func get(t *testing.T, url string) (int, string) {
 }
 
 // A server that is stopping still answers the running requests.
-func TestStopAnswersWhatIsUnderWay(t *testing.T) {
+func TestShutdownCompletesRunningRequests(t *testing.T) {
 	asked, answer := make(chan struct{}), make(chan struct{})
 	url, stop, ended, _ := serving(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		close(asked)
@@ -82,7 +82,7 @@ func TestStopAnswersWhatIsUnderWay(t *testing.T) {
 }
 
 // Readiness follows the state of the store.
-func TestReadyAsksTheStore(t *testing.T) {
+func TestReadinessFollowsStoreHealth(t *testing.T) {
 	url, _, _, st := serving(t, http.NotFoundHandler())
 	if code, _ := get(t, url+"//other.example/healthz"); code != 404 {
 		t.Errorf("a strange path is not left to the handler: %d", code)

@@ -179,7 +179,7 @@ func (s *stalled) wantRecovery() {
 	}
 }
 
-func TestStallOfASynchronousStandby(t *testing.T) {
+func TestStallOfSynchronousStandbyRaisesAlertAndRecovers(t *testing.T) {
 	s := startStalled(t)
 	standby, err := s.cluster.NewStandby()
 	must(t, err)
@@ -193,7 +193,7 @@ func TestStallOfASynchronousStandby(t *testing.T) {
 }
 
 // PostgreSQL shows a commit to everybody once its waiting session is ended, although no standby has it.
-func TestStallIsNotAcknowledgedAfterItsSessionIsEnded(t *testing.T) {
+func TestStalledCommitIsNotAcknowledgedAfterItsSessionIsEnded(t *testing.T) {
 	s := startStalled(t)
 	s.exec(`alter system set synchronous_standby_names = '*'`, `select pg_reload_conf()`, `select pg_sleep(0.2)`)
 	for cases := 0; cases == 0; must(t, s.db.QueryRow(`select count(*) from motcua.cases`).Scan(&cases)) {
@@ -205,7 +205,7 @@ func TestStallIsNotAcknowledgedAfterItsSessionIsEnded(t *testing.T) {
 	s.wantRecovery()
 }
 
-func TestStallOfALockedWard(t *testing.T) {
+func TestStallOfLockedWardRaisesAlertAndRecovers(t *testing.T) {
 	s := startStalled(t)
 	tx, err := s.db.Begin()
 	must(t, err)
@@ -219,7 +219,7 @@ func TestStallOfALockedWard(t *testing.T) {
 
 // The empty files of the journal and of large items become /dev/full, on which the kernel refuses every write as it
 // does on a full disk.
-func TestStallOfAFullDisk(t *testing.T) {
+func TestStallOfFullDiskRaisesAlertAndRecovers(t *testing.T) {
 	s := startStalled(t)
 	files := make([]string, 2)
 	must(t, s.db.QueryRow(`select d || pg_relation_filepath('motcua.journal'), d || pg_relation_filepath(reltoastrelid)

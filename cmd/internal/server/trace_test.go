@@ -20,7 +20,7 @@ import (
 )
 
 // Whatever shows a personal value leaves the same line in the log, on a page or in the API.
-func TestEveryLookAtPersonalValuesIsLogged(t *testing.T) {
+func TestEveryAccessToPersonalValuesIsLogged(t *testing.T) {
 	ctx := t.Context()
 	check := func(err error) {
 		t.Helper()

@@ -74,7 +74,7 @@ func storedKinds() (names []string) {
 }
 
 // Joining is compulsory: each operation has an action, or a reason why it has none. A test of cmd/motcua checks the commands.
-func TestEveryOperationJoins(t *testing.T) {
+func TestEveryOperationIsSimulatedOrExempted(t *testing.T) {
 	table, operations := readOperations(t), slices.Concat(libraryOperations(), routes())
 	for _, name := range operations {
 		if table[name] == "" && !strings.HasPrefix(name, "GET ") {

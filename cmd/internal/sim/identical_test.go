@@ -189,7 +189,7 @@ func (s deafStore) Append(ctx context.Context, district string, expect int64, re
 	return s.Store.Append(ctx, district, expect, records)
 }
 
-func TestPlantedBugsOfAProvinceAreNoticed(t *testing.T) {
+func TestProvinceSimulationDetectsInjectedBugs(t *testing.T) {
 	deafen := func(p *province) {
 		p.faulty = storetest.NewFaulty(deafStore{p.disk})
 		p.failsOnPurpose = true

@@ -9,7 +9,7 @@ import (
 )
 
 // Each invariant about other offices accepts an honest run, and notices a fault that is planted in what it has observed.
-func TestPlantedFaultsAreNoticed(t *testing.T) {
+func TestInvariantsAboutOtherOfficesDetectInjectedFaults(t *testing.T) {
 	const (
 		opened   = "open case=1 procedure=certificate by=binh place=xa-b\n"
 		atWard   = opened + "office case=1.1 by=chi event=agree\n"

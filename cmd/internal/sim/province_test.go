@@ -181,8 +181,8 @@ func TestProvince(t *testing.T) {
 	}
 }
 
-// TestProvinceRegressions plays the scripts that once failed.
-func TestProvinceRegressions(t *testing.T) {
+// TestProvinceRegressionScriptsViolateNoInvariant plays the scripts that once failed.
+func TestProvinceRegressionScriptsViolateNoInvariant(t *testing.T) {
 	eachScript(t, "province", func(t *testing.T, steps script) {
 		if found := replayProvince(t, steps, nil); found != nil {
 			t.Error(found)

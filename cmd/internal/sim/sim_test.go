@@ -159,8 +159,8 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// TestRegressions plays the scripts that once failed.
-func TestRegressions(t *testing.T) {
+// TestRegressionScriptsViolateNoInvariant plays the scripts that once failed.
+func TestRegressionScriptsViolateNoInvariant(t *testing.T) {
 	testenv.NeedFull(t)
 	playFolder(t, "regression", nil)
 }

@@ -56,7 +56,7 @@ func (w *world) labelSuccessor(id string) {
 	})
 }
 
-func TestThePagesOfferATransferAndShowItsWay(t *testing.T) {
+func TestPagesOfferTransferAndShowCaseChain(t *testing.T) {
 	w := newWorld(t, []string{"transfer"})
 	defer w.close()
 	wantOnPage := func(officer, path, text string) {

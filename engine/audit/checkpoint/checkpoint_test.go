@@ -22,7 +22,7 @@ func sample(t testing.TB) checkpoint.Signed {
 }
 
 // Witnesses keep seals for years, so neither the form nor the derivation of the key may change.
-func TestASealIsACheckpoint(t *testing.T) {
+func TestCheckpointFormatAndKeyDerivationAreStable(t *testing.T) {
 	const want = `motcua/xa-a
 412
 e9i+Q91fn9b2qLH2U1H/BZy0dqYt42bahgxP4LuZqm8=
@@ -44,7 +44,7 @@ key motcua/xa-a+c87b5ed8+AXhUHjVTnfRcdxVlNUsOjWUd2tbUP2eJoPybo39mGa7x
 	}
 }
 
-func TestNoByteOfASealCanBeChanged(t *testing.T) {
+func TestChangingAnyByteInvalidatesCheckpoint(t *testing.T) {
 	text := sample(t).Text
 	for i := range len(text) {
 		for _, altered := range []string{text[:i] + string([]byte{text[i] ^ 1}) + text[i+1:], text[:i] + text[i+1:], text[:i] + "0" + text[i:]} {
@@ -55,7 +55,7 @@ func TestNoByteOfASealCanBeChanged(t *testing.T) {
 	}
 }
 
-func TestPastedSealsAreRead(t *testing.T) {
+func TestPastedCheckpointsAreParsed(t *testing.T) {
 	s := sample(t)
 	all, err := checkpoint.ParseAll("\ufeff\n" + strings.ReplaceAll(s.Text+s.Text, "\n", " \r\n\r\n  "))
 	if err != nil || !slices.Equal(all, []checkpoint.Signed{s, s}) {

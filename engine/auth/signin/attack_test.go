@@ -98,7 +98,7 @@ func TestWrongCodesGetAGrowingDelay(t *testing.T) {
 	}
 }
 
-func TestATokenDoesNotOutrankTheSecondFactor(t *testing.T) {
+func TestTokenCannotBypassSecondFactor(t *testing.T) {
 	o := newOffice(t)
 	binh := o.As(view.Identity{District: "ward", Officer: "binh", Channel: auth.SignedIn}, i18n.EN)
 	if _, err := binh.NewToken(t.Context(), "", "", 3650*24*time.Hour); !errors.Is(err, errs.ErrInvalid) {
@@ -115,7 +115,7 @@ func TestATokenDoesNotOutrankTheSecondFactor(t *testing.T) {
 	}
 }
 
-func TestTheRegisterRecordsTokensAndInvitations(t *testing.T) {
+func TestConfigLogRecordsTokensAndInvitations(t *testing.T) {
 	o := newOffice(t)
 	secret := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	token := o.token("ward", "an", time.Hour)

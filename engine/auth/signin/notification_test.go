@@ -18,7 +18,7 @@ func (r *recipients) SendNotification(_ context.Context, n outbound.Notification
 	return nil
 }
 
-func TestOnlyAnInvitationOverAPasswordIsNews(t *testing.T) {
+func TestInvitationNotifiesOnlyOfficerWhoHasPassword(t *testing.T) {
 	var told recipients
 	o := officeOver(t, engine.Config{
 		Store:   memory.New(memory.Config{Virtual: true}),

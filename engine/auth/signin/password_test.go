@@ -60,7 +60,7 @@ func (o *office) refused(kind error, in signin.Credentials) {
 	}
 }
 
-func TestAPasswordSignsIn(t *testing.T) {
+func TestOfficerCanSignInWithPassword(t *testing.T) {
 	o := newOffice(t)
 	o.refused(errs.ErrUnauthenticated, signin.Credentials{Login: "binh"})
 	o.accept("binh", "")
@@ -85,7 +85,7 @@ func TestAPasswordSignsIn(t *testing.T) {
 	}
 }
 
-func TestASessionEndsByItself(t *testing.T) {
+func TestSessionExpires(t *testing.T) {
 	o := newOffice(t)
 	in := func() string {
 		secret, _, err := o.StartSession(t.Context(), "ward", "binh")
@@ -144,7 +144,7 @@ func TestHeadsNeedASecondFactor(t *testing.T) {
 }
 
 // An officer who becomes a head can no longer sign in with a password alone.
-func TestAPostBringsASecondFactor(t *testing.T) {
+func TestPromotionToHeadRequiresSecondFactor(t *testing.T) {
 	o := newOffice(t)
 	o.accept("chi", "")
 	session, _, err := o.SignIn(t.Context(), signin.Credentials{Login: "chi", Password: password})
@@ -159,7 +159,7 @@ func TestAPostBringsASecondFactor(t *testing.T) {
 
 // Changing a password keeps the second factor and the tokens. An administrator's invitation
 // ends the tokens too, and the officer can see who issued it.
-func TestAPasswordIsChanged(t *testing.T) {
+func TestPasswordChangeKeepsTokensButInvitationRevokesThem(t *testing.T) {
 	o := newOffice(t)
 	an := view.Identity{District: "ward", Officer: "an"}
 	if _, err := o.PasswordInfo(t.Context(), an); !errors.Is(err, errs.ErrUnauthenticated) {
@@ -250,7 +250,7 @@ func TestWeakPasswordsAreRefused(t *testing.T) {
 
 // The administrator of a continued district could have set a password for any id, also for
 // one that belongs to someone else in the new ward.
-func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
+func TestPasswordDoesNotCarryOverMerger(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
 	in := signin.Credentials{Login: "binh", Password: password}
@@ -272,7 +272,7 @@ func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
 }
 
 // Sessions and tokens from before a merger end for the same reasons as those of the new ward.
-func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
+func TestSessionsAndTokensFromBeforeMergerCanBeRevoked(t *testing.T) {
 	merged := replaced(ward, "district: ward", "district: merged\ncontinues: [ward]")
 	again := replaced(ward, "district: ward", "district: again\ncontinues: [merged]")
 	setPassword := func(o *office, district string) {
@@ -328,7 +328,7 @@ func TestAnInvitationEndsWithAMerger(t *testing.T) {
 }
 
 // Khoa of the province must not inherit the token of another Khoa, who has left the ward.
-func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
+func TestReusedOfficerIDDoesNotInheritToken(t *testing.T) {
 	o := newOffice(t)
 	o.load(replaced(ward, "binh: [clerk]", "binh: [clerk], khoa: [clerk]"))
 	token := o.token("ward", "khoa", 24*time.Hour).Secret
@@ -343,7 +343,7 @@ func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
 }
 
 // The id of someone who has left may be given to someone else.
-func TestAPasswordEndsWithThePost(t *testing.T) {
+func TestPasswordIsRevokedWhenOfficerLeaves(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
 	o.token("ward", "binh", 24*time.Hour)
@@ -361,7 +361,7 @@ func TestAPasswordEndsWithThePost(t *testing.T) {
 	must(t, err)
 }
 
-func TestAFirstInvitationOutlastsAReset(t *testing.T) {
+func TestFirstInvitationLastsSevenDaysAndResetThree(t *testing.T) {
 	for hasPassword, days := range map[bool]int{false: 7, true: 3} {
 		o := newOffice(t)
 		if hasPassword {
@@ -383,7 +383,7 @@ func TestAFirstInvitationOutlastsAReset(t *testing.T) {
 	}
 }
 
-func TestAnInvitationEndsWithItsIssuersRight(t *testing.T) {
+func TestInvitationIsRevokedWhenIssuerLosesPermission(t *testing.T) {
 	o := newOffice(t)
 	invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	o.load(replaced(ward, "gam: [administrator]", "gam: [auditor]"))
@@ -423,7 +423,7 @@ func TestAFirstPasswordEndsOnlyTokensFromBeforeAMerger(t *testing.T) {
 }
 
 // After long downtime the engine doubts the clock, and the administrator's phone does not.
-func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
+func TestAdministratorCanSignInWhileClockIsUntrusted(t *testing.T) {
 	now := monday
 	clock := func() time.Time { return now }
 	st := memory.New(memory.Config{Now: clock})
@@ -443,7 +443,7 @@ func TestAnAdministratorSignsInWhileTheClockIsInDoubt(t *testing.T) {
 	o.refused(errs.ErrUnauthenticated, in) // a code is still good only once
 }
 
-func TestAPhonesCodeWorksOnAVirtualClock(t *testing.T) {
+func TestTOTPCodeWorksOnVirtualClock(t *testing.T) {
 	o := newOffice(t)
 	factor := o.accept("binh", "with a second factor")
 	_, _, err := o.SignIn(t.Context(), signin.Credentials{Login: "binh", Password: password, Code: signin.Code(factor, time.Now())})

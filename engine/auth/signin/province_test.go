@@ -52,7 +52,7 @@ func (o *office) wantServed(token authview.Token, want ...string) {
 	}
 }
 
-func TestOneTokenServesAProvince(t *testing.T) {
+func TestProvinceTokenIsValidInAllItsDistricts(t *testing.T) {
 	o := newProvinces(t)
 	token, err := o.operator().NewServiceToken(t.Context(), "", portalOfNorth, day)
 	must(t, err)
@@ -117,7 +117,7 @@ func TestTheTokenOfAProvinceReservesItsName(t *testing.T) {
 	o.unknown("its district has joined the province", southern.Secret)
 }
 
-func TestServicesThatGetNoToken(t *testing.T) {
+func TestNewServiceTokenRejectsInvalidService(t *testing.T) {
 	o := newProvinces(t)
 	leaflets := []string{"leaflet"}
 	for why, x := range map[string]struct {

@@ -58,7 +58,7 @@ func TestGuessesAtAReceiptDoNotLockItsHolderOut(t *testing.T) {
 }
 
 // The clock of this test is virtual.
-func TestAWrongReceiptTakesTheSameTimeWhateverWasFound(t *testing.T) {
+func TestWrongReceiptTakesSameTimeWhetherOrNotCaseExists(t *testing.T) {
 	o := newOffice(t)
 	synctest.Test(t, func(t *testing.T) {
 		for _, search := range []time.Duration{time.Millisecond, 16 * time.Millisecond} {
@@ -74,7 +74,7 @@ func TestAWrongReceiptTakesTheSameTimeWhateverWasFound(t *testing.T) {
 	})
 }
 
-func TestAHugeNumberIsNotTried(t *testing.T) {
+func TestTryReceiptRejectsOversizedNumber(t *testing.T) {
 	err := newOffice(t).TryReceipt(t.Context(), strings.Repeat("1", 1025), "198.51.100.1", func() error { return nil })
 	if !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("got %v", err)

@@ -74,7 +74,7 @@ func TestASetupLinkWorksOnce(t *testing.T) {
 	}
 }
 
-func TestALoadedDistrictEndsTheSetupLink(t *testing.T) {
+func TestLoadingDistrictInvalidatesSetupLink(t *testing.T) {
 	o := officeOver(t, engine.Config{Store: memory.New(memory.Config{})})
 	link := o.newSetupLink()
 	o.load(province)

@@ -26,7 +26,7 @@ func (o *office) unknown(why, secret string) {
 	}
 }
 
-func TestATokenIsGoodUntilItEnds(t *testing.T) {
+func TestTokenIsValidUntilExpiry(t *testing.T) {
 	o := newOffice(t)
 	made := o.token("ward", "binh", 90*day)
 	secret := made.Secret
@@ -84,7 +84,7 @@ func TestATokenEndsWithItsOfficersPostOrWhenRevoked(t *testing.T) {
 
 // Officers manage their own tokens, and an administrator those of the ward. Nobody else sees or
 // ends one, not even a namesake in another district.
-func TestWhoManagesTokens(t *testing.T) {
+func TestOnlyOwnerAndDistrictAdministratorManageTokens(t *testing.T) {
 	o := newOffice(t)
 	o.load(replaced(province, "huong: [auditor]", "huong: [auditor], binh: [administrator]"))
 	binh := view.Identity{District: "ward", Officer: "binh"}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
+func TestTimeIsFormattedInEverydayWords(t *testing.T) {
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
 		t.Fatal(err)

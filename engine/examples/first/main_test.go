@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestItRunsTwiceWithTheSameAnswer(t *testing.T) {
+func TestExampleRunsTwiceWithSameOutput(t *testing.T) {
 	t.Chdir(t.TempDir())
 	out, err := os.Create("out")
 	if err != nil {
@@ -34,14 +34,14 @@ func TestItRunsTwiceWithTheSameAnswer(t *testing.T) {
 	}
 }
 
-func TestItStaysSmall(t *testing.T) {
+func TestExampleSourceStaysShort(t *testing.T) {
 	text := must(os.ReadFile("main.go"))
 	if lines, ours := bytes.Count(text, []byte("\n")), bytes.Count(text, []byte("github.com/motcua/")); lines > 40 || ours > 3 {
 		t.Errorf("it has %d lines and imports %d of our packages", lines, ours)
 	}
 }
 
-func TestItsCalendarIsTheShippedOne(t *testing.T) {
+func TestExampleCalendarMatchesShippedCalendar(t *testing.T) {
 	own := must(source.Calendar("england.yaml", must(files.ReadFile("england.yaml"))))
 	if own.Version() != must(procedures.Calendar("england")).Version() {
 		t.Error("copy procedures/calendars/england.yaml into this folder")

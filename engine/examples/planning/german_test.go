@@ -84,7 +84,7 @@ func (g german) finding(f view.Finding) string {
 	return tr("finding "+f.Indicator, args)
 }
 
-func TestACaseInGerman(t *testing.T) {
+func TestCaseCanBeRenderedInGerman(t *testing.T) {
 	ctx, s := t.Context(), applied(t, demoCouncil())
 	check(t, s.engine.Advance(ctx, at("2026-06-15T17:00:01+01:00")))
 	alice := s.officer("alice@ambridge.gov.uk").InLanguage("de")
@@ -123,7 +123,7 @@ func setString[T ~string](field *T, value string) { *field = T(value) }
 
 // Each code of the reference is worded from the arguments that the reference lists for it. The tests of package
 // view check that those are the arguments which the engine gives.
-func TestEveryCodeInGerman(t *testing.T) {
+func TestEveryMessageCodeCanBeRenderedInGerman(t *testing.T) {
 	text, err := os.ReadFile("../../../cmd/motcua/docs/reference/codes.md")
 	check(t, err)
 	sections, now, g := strings.Split(string(text), "\n## "), time.Now(), german{}

@@ -42,7 +42,7 @@ func applied(t *testing.T, c council) *service {
 	return s
 }
 
-func TestAnApplicationRunsLate(t *testing.T) {
+func TestLateApplicationProducesFindingAndNotice(t *testing.T) {
 	ctx, c := t.Context(), demoCouncil()
 	var notices []string
 	c.notify = func(_ context.Context, _, text string) error { notices = append(notices, text); return nil }
@@ -78,7 +78,7 @@ func TestAnApplicationRunsLate(t *testing.T) {
 	}
 }
 
-func TestASilentRegistryHoldsNobodyUp(t *testing.T) {
+func TestUnresponsiveRegistryDoesNotBlockCase(t *testing.T) {
 	ctx, c := t.Context(), demoCouncil()
 	c.findTitle = func(context.Context, string) (string, error) { return "", errors.New("the registry is down") }
 	s := applied(t, c)
@@ -91,7 +91,7 @@ func TestASilentRegistryHoldsNobodyUp(t *testing.T) {
 	}
 }
 
-func TestAnApplicantHasOnlyTheirOwnCase(t *testing.T) {
+func TestApplicantAccessesOnlyOwnCase(t *testing.T) {
 	ctx, s := t.Context(), applied(t, demoCouncil())
 	check(t, s.apply(ctx, "login-17", reference, demoForm)) // the form was sent twice
 	if _, err := s.applicant("login-18").Case(ctx, reference); !errors.Is(err, errs.ErrNotFound) {
@@ -108,7 +108,7 @@ func TestAnApplicantHasOnlyTheirOwnCase(t *testing.T) {
 	check(t, err)
 }
 
-func TestAFeeIsStoredOnlyWithItsMove(t *testing.T) {
+func TestFeeIsStoredAtomicallyWithItsTransition(t *testing.T) {
 	ctx, path := t.Context(), filepath.Join(t.TempDir(), "planning.db")
 	db, err := sqlite.Open(ctx, sqlite.Config{Path: path, Mode: sqlite.Create})
 	check(t, err)
@@ -134,12 +134,12 @@ func TestAFeeIsStoredOnlyWithItsMove(t *testing.T) {
 	}
 }
 
-func TestItRunsOnSQLite(t *testing.T) {
+func TestServiceRunsOnSQLite(t *testing.T) {
 	t.Chdir(t.TempDir())
 	runUntilNotified(t, "")
 }
 
-func TestItRunsOnPostgreSQL(t *testing.T) { runUntilNotified(t, pgtest.Start(t)) }
+func TestServiceRunsOnPostgreSQL(t *testing.T) { runUntilNotified(t, pgtest.Start(t)) }
 
 // runUntilNotified runs the program on the real clock, until the worker's move has reached the subscriber.
 func runUntilNotified(t *testing.T, url string) {

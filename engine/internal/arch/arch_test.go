@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestEveryPackageKeepsTheRules(t *testing.T) {
+func TestEveryPackageFollowsArchitectureRules(t *testing.T) {
 	for _, p := range load(t).sorted() {
 		for _, breach := range check(p) {
 			t.Error(breach)
@@ -17,7 +17,7 @@ func TestEveryPackageKeepsTheRules(t *testing.T) {
 }
 
 // A rule about a path that is gone holds nothing, so a rename must change the rule too.
-func TestRulesNameWhatExists(t *testing.T) {
+func TestRulesReferOnlyToExistingPaths(t *testing.T) {
 	paths := slices.Concat(
 		slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages, promised,
 		[]string{districts, zoneReader, fsmCaller},

@@ -257,7 +257,7 @@ var bannedPackages = map[string]string{
 }
 
 // A ban on a name that no longer exists finds nothing, so this test also fails after a rename.
-func TestEveryEntryOfTheTablesFindsABreach(t *testing.T) {
+func TestEveryRuleDetectsPlantedViolation(t *testing.T) {
 	expect := func(place, code string) {
 		t.Helper()
 		if path.Ext(place) != ".go" {

@@ -89,7 +89,7 @@ func planted(a, b bool, n int, err error, f func() error, v any) {
 `)
 }
 
-func TestPlainStatementsPass(t *testing.T) {
+func TestStyleCheckAcceptsPlainStatements(t *testing.T) {
 	found := plant(t, "cmd/motcua", map[string]string{"planted.go": `// Package planted is plain.
 package planted
 

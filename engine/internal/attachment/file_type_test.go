@@ -54,7 +54,7 @@ func asZIP64(file []byte) []byte {
 	return slices.Concat(body, records, closing)
 }
 
-func TestTheTypeIsReadFromTheBytes(t *testing.T) {
+func TestFileTypeIsDetectedFromContent(t *testing.T) {
 	const types = "[Content_Types].xml"
 	letter := archive(t, nil, types, "word/document.xml")
 	longLetter := archive(t, make([]byte, 1<<20), types, "word/document.xml")
@@ -98,7 +98,7 @@ func TestTheTypeIsReadFromTheBytes(t *testing.T) {
 }
 
 // Whatever the lengths in an archive claim, nothing is read outside it.
-func TestADamagedArchiveIsHarmless(t *testing.T) {
+func TestDamagedArchiveCausesNoOutOfBoundsRead(t *testing.T) {
 	file := asZIP64(archive(t, nil, "[Content_Types].xml", "word/document.xml"))
 	for i := range file {
 		for _, b := range []byte{0, 1, 0x7f, 0xff} {

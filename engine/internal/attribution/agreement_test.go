@@ -53,7 +53,7 @@ func TestReadersAgreeOnWalks(t *testing.T) {
 	}
 }
 
-func TestALaterReceiptEndsTheLatenessOfAStepWithTheRestOfTheTotal(t *testing.T) {
+func TestLaterReceiptEndsLatenessOfStepGivenRemainingTime(t *testing.T) {
 	w := newWard(t, edited(tightLicence, "12 working hours", "rest of the total"), wardFile)
 
 	// The step is due with the case: at hour 56 after the first correction, and at hour 80 after the second.
@@ -70,7 +70,7 @@ func TestALaterReceiptEndsTheLatenessOfAStepWithTheRestOfTheTotal(t *testing.T) 
 	}
 }
 
-func TestALaterReceiptEndsTheLatenessOfARestThatWasExtendedSince(t *testing.T) {
+func TestLaterReceiptEndsLatenessOfExtendedRemainingTimeStep(t *testing.T) {
 	w := newWard(t, edited(tightLicence, "12 working hours", "rest of the total"), wardFile)
 
 	// As above, so the extension at hour 58 comes too late by the first correction, and in time by the second.
@@ -88,7 +88,7 @@ func TestALaterReceiptEndsTheLatenessOfARestThatWasExtendedSince(t *testing.T) {
 	}
 }
 
-func TestACorrectedTotalCountsTheExtensionOfItsRestOnce(t *testing.T) {
+func TestCorrectedTotalCountsExtensionOfRemainingTimeStepOnce(t *testing.T) {
 	w := newWard(t, edited(tightLicence, "12 working hours", "rest of the total"), wardFile)
 
 	// From Monday 9 March, nine working days and two more end on Tuesday 24 March.

@@ -18,7 +18,7 @@ import (
 )
 
 // Binh gets the case at hour 4, and has 32 hours for it.
-func TestTheDueDateOfAStepThatIsEnteredAgain(t *testing.T) {
+func TestReenteredStepIsDueWhenItsTimeBudgetIsUsedUp(t *testing.T) {
 	const (
 		supplement = "28 binh ask lacks=plan reason\n41 em supplied plan"
 		sentBack   = "28 binh submit\n30 chair back reason"
@@ -208,7 +208,7 @@ func punctualBreakdown(t *rapid.T, edition int) *attribution.Breakdown {
 	return attribution.Of(h)
 }
 
-func TestMeetingEveryDueDateLeavesNoExcess(t *testing.T) {
+func TestMeetingEveryDueDateLeavesNoOverrun(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		if a := punctualBreakdown(t, journal.RulesEdition); a.Overrun() > 0 {
 			t.Fatalf("got an excess of %v, want none:\n%s", a.Overrun(), strings.Join(describe(a), "\n"))
@@ -217,7 +217,7 @@ func TestMeetingEveryDueDateLeavesNoExcess(t *testing.T) {
 }
 
 // This shows that the property above can fail, and that the visits of release 0.4.0 are judged as they were.
-func TestUnderEdition4MeetingEveryDueDateCanLeaveAnExcess(t *testing.T) {
+func TestUnderEdition4MeetingEveryDueDateCanLeaveOverrun(t *testing.T) {
 	overrun := rapid.Custom(func(t *rapid.T) time.Duration { return punctualBreakdown(t, 4).Overrun() })
 	for seed := range 20 {
 		if overrun.Example(seed) > 0 {

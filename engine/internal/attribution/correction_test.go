@@ -8,7 +8,7 @@ import (
 )
 
 // The ward adopted the procedure at hour 0.
-func TestTheTimeBeforeACaseWasEnteredIsBacklogOrTheDesks(t *testing.T) {
+func TestTimeBeforeCaseEntryIsBacklogOrChargedToDesk(t *testing.T) {
 	t.Run("received before the adoption", func(t *testing.T) {
 		w := newWard(t, licence, wardFile)
 		w.play(`
@@ -263,7 +263,7 @@ func TestAWaitForRequestsGoesOnAfterAReopening(t *testing.T) {
 		sign 4/16`)
 }
 
-func TestAMoveThatIsTakenBackLeavesNoTrace(t *testing.T) {
+func TestTransitionTakenBackLeavesNoTraceInBreakdown(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		41 binh submit

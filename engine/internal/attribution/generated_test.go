@@ -592,7 +592,7 @@ func resultOf(a *attribution.Breakdown) result {
 	return r
 }
 
-func TestTheAccountEqualsACountOfMinutes(t *testing.T) {
+func TestBreakdownEqualsMinuteByMinuteCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		g := generate(t)
 		a := attribution.Of(g.history())

@@ -15,7 +15,7 @@ var licenceAtRoads = edited(licence,
 // withoutRoads is the ward's file with the roads office unbound.
 var withoutRoads = edited(wardFile, ", roads: [roads]}\n", "}\n")
 
-func TestTheDelayOfStepsAtAnOfficeIsThatOffices(t *testing.T) {
+func TestDelayOfStepsAtOfficeIsChargedToThatOffice(t *testing.T) {
 	t.Run("through its request", func(t *testing.T) {
 		w := newWard(t, licenceAtRoads, wardFile)
 		w.play(reachesBinh + `
@@ -46,7 +46,7 @@ func TestTheDelayOfStepsAtAnOfficeIsThatOffices(t *testing.T) {
 }
 
 // The first step is allowed 16 hours. It has taken 30, and one more after a return, when the request gets more time.
-func TestAnExtensionTakesNoExcessOffAStepThatTheRequestHasReturnedTo(t *testing.T) {
+func TestExtensionKeepsOverrunOfStepThatRequestReturnedTo(t *testing.T) {
 	twoSteps := edited(licenceAtRoads, "duty: Assess, within: 24 working hours}",
 		"duty: Assess, within: 16 working hours}, approve: {owner: signer, duty: Approve, within: 8 working hours}")
 	w := newWard(t, twoSteps, wardFile)

@@ -66,7 +66,7 @@ func (w *ward) wantOriginalDue(want string) {
 	}
 }
 
-func TestWhateverMovesTheLegalDateIsDeducted(t *testing.T) {
+func TestEveryMoveOfLegalDueDateIsListedAsPostponement(t *testing.T) {
 	const (
 		asked   = "10 binh ask reason\n"
 		issued  = "10 binh submit\n11 chair sign\n13 kim issue\n"
@@ -109,7 +109,7 @@ func TestWhateverMovesTheLegalDateIsDeducted(t *testing.T) {
 	}
 }
 
-func TestACorrectedReceiptLeavesTheEarliestFirstPromise(t *testing.T) {
+func TestCorrectedReceiptKeepsEarliestOriginalDueDate(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play("21 em open")
 	for _, stated := range []string{"5", "15"} {
@@ -122,7 +122,7 @@ func TestACorrectedReceiptLeavesTheEarliestFirstPromise(t *testing.T) {
 }
 
 // The miss has no working time under the new calendar, so the applicant's two hours would cover it.
-func TestADayOffDeclaredAfterwardsIsTheOfficesWord(t *testing.T) {
+func TestDayOffDeclaredAfterwardsIsAttestedOnlyByOffice(t *testing.T) {
 	w := originalDueFor89(t)
 	w.play("2 binh ask reason\n3 applicant supplied\n10 binh submit\n11 chair sign\n94 kim issue\n99")
 	w.wantOriginalDue("89 late, 2 applicant")
@@ -132,7 +132,7 @@ func TestADayOffDeclaredAfterwardsIsTheOfficesWord(t *testing.T) {
 	w.wantOriginalDue("89 unconfirmed, 2 applicant, 8 office")
 }
 
-func TestAMigrationToALongerLimitIsDeducted(t *testing.T) {
+func TestMigrationToLongerLimitIsPostponement(t *testing.T) {
 	w := originalDueFor89(t)
 	w.publish(edited(pausingLicence, "version: 1", "version: 2", "88 working", "98 working"))
 	w.load(edited(askingProvince, "version: 1", "version: 2"))
@@ -144,7 +144,7 @@ func TestAMigrationToALongerLimitIsDeducted(t *testing.T) {
 	w.wantOriginalDue("89 pending, 10 office")
 }
 
-func TestDeductionsLeadFromTheFirstPromiseToTheLegalDate(t *testing.T) {
+func TestPostponementsLeadFromOriginalToLegalDueDate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := generate(t).history()
 		promise := h.OriginalDue()
@@ -166,7 +166,7 @@ func TestDeductionsLeadFromTheFirstPromiseToTheLegalDate(t *testing.T) {
 	})
 }
 
-func TestAPostingThatAVoidRepeatsRestsOnTheOfficesWord(t *testing.T) {
+func TestPostingRepeatedAfterVoidIsAttestedOnlyByOffice(t *testing.T) {
 	w := originalDueFor89(t)
 
 	// Each posting adds 16 hours. The result comes at hour 111, later than the first alone would allow.

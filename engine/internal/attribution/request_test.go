@@ -15,7 +15,7 @@ const consults = reachesBinh + `
 	14 binh consult
 	18 lam agree in=fire`
 
-func TestASingleLateRequestPassesItsChargesOn(t *testing.T) {
+func TestSingleLateRequestPassesItsChargesToParent(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		94 minh agree in=roads
@@ -106,7 +106,7 @@ func TestARequestOfAVoidedCaseStaysWithItsOffice(t *testing.T) {
 }
 
 // The case is on time, so only the excess of the request that missed its own date is reported.
-func TestReportedRowsKeepTheExcessOfALateRequest(t *testing.T) {
+func TestReportedRowsKeepOverrunOfLateRequest(t *testing.T) {
 	w := newWardAskingProvince(t, licence)
 	w.play(consults + `
 		50 son agree in=roads
@@ -122,7 +122,7 @@ func TestReportedRowsKeepTheExcessOfALateRequest(t *testing.T) {
 	}
 }
 
-func TestARequestInAnotherDistrict(t *testing.T) {
+func TestRequestInAnotherDistrictIsCountedByThatDistrictsCalendar(t *testing.T) {
 	w := newWardAskingProvince(t, licence)
 	w.play(consults + `
 		94 son agree in=roads
@@ -203,7 +203,7 @@ func TestTheWaitForAnOfficeThatDeclinedIsThatOfficesTime(t *testing.T) {
 		opinions 64: Roads office 40`)
 }
 
-func TestAWaitForARequestIsRuledOnInTheRequest(t *testing.T) {
+func TestRulingOnWaitForRequestIsMadeInRequest(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		94 minh agree in=roads`)
@@ -220,7 +220,7 @@ func TestAWaitForARequestIsRuledOnInTheRequest(t *testing.T) {
 const asksWorks = reachesBinh + `
 	10 binh request.ask request=works reason`
 
-func TestTheTimeOfAChosenOffice(t *testing.T) {
+func TestChosenOfficeIsChargedOnlyAfterItsDueDate(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{
 		{"is the asker's until its date", asksWorks + `
 			50 hai agree in=works`, `
@@ -294,7 +294,7 @@ func TestTheSuccessorOfAChosenOfficeCanLiftItsObjection(t *testing.T) {
 }
 
 // Roads was due at hour 38. At hour 50 it gets until the close of that day, which is hour 56.
-func TestAnExtensionTakesNoExcessOffAnOfficeThatWasLate(t *testing.T) {
+func TestExtensionKeepsOverrunOfOfficeThatWasLate(t *testing.T) {
 	for answered, want := range map[string]string{
 		"54": `
 			asked 36/24: minh 12

@@ -30,7 +30,7 @@ func TestLeaveIsTheUnitsTimeFromWhenItWasEntered(t *testing.T) {
 		examine 66/32: binh 12, land 22`)
 }
 
-func TestAVacancyTakesTheExcessFirstAndBelongsToTheUnitAbove(t *testing.T) {
+func TestVacancyTakesOverrunFirstAndIsChargedToUnitAbove(t *testing.T) {
 	const story = reachesBinh + `
 		5 binh submit
 		6 chair sign
@@ -64,7 +64,7 @@ func TestAVacancyTakesTheExcessFirstAndBelongsToTheUnitAbove(t *testing.T) {
 }
 
 // Binh gets the case at hour 4, and An is his head.
-func TestTheTimeBeforeAPassTakesTheExcessFirst(t *testing.T) {
+func TestTimeBeforePassTakesOverrunFirst(t *testing.T) {
 	const forward = "34 binh forward unit=works reason\n"
 
 	for _, c := range []struct{ name, story, want string }{
@@ -86,7 +86,7 @@ func TestTheTimeBeforeAPassTakesTheExcessFirst(t *testing.T) {
 }
 
 // Binh holds the case for 28, 20 and 20 hours of 32. After his release, Cuc takes 6 more.
-func TestAnOfficersExcessLiesInTheirLastVisits(t *testing.T) {
+func TestOfficersOverrunLiesInTheirLastStateVisits(t *testing.T) {
 	for ending, want := range map[string]string{"72": "0\n16\n20", "72 binh release\n78 cuc submit": "2\n20\n20"} {
 		w := newWard(t, licence, wardFile)
 		w.play(reachesBinh + "\n32 binh submit\n32 chair back reason\n52 binh submit\n52 chair back reason\n" + ending)
@@ -101,7 +101,7 @@ func TestAnOfficersExcessLiesInTheirLastVisits(t *testing.T) {
 	}
 }
 
-func TestAnExtensionAddsToTheAllowance(t *testing.T) {
+func TestExtensionAddsToTimeBudget(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		30 binh prolong reason
@@ -113,7 +113,7 @@ func TestAnExtensionAddsToTheAllowance(t *testing.T) {
 }
 
 // The result is due at hour 88, and with the extension at hour 104.
-func TestAnExtensionAfterTheDueDateTakesNoExcessOff(t *testing.T) {
+func TestExtensionAfterDueDateDoesNotReduceOverrun(t *testing.T) {
 	for _, limit := range []string{"84 working hours", "rest of the total"} {
 		t.Run(limit, func(t *testing.T) {
 			w := newWard(t, edited(licence, "32 working hours", limit), wardFile)
@@ -189,7 +189,7 @@ func TestAStepIsAllowedAtLeastItsPublishedTime(t *testing.T) {
 		examine 66/64: binh 2`)
 }
 
-func TestAWaitForAnOutsideBody(t *testing.T) {
+func TestOverrunOfWaitForOutsideBodyIsChargedToThatBody(t *testing.T) {
 	const story = reachesBinh + `
 		14 binh refer
 		94`
@@ -242,7 +242,7 @@ func TestACaseThatIsLateByNoWorkingTimeHasOneShare(t *testing.T) {
 		late 0: binh 0 (100%)`)
 }
 
-func TestRulings(t *testing.T) {
+func TestRulingsExcuseOrReassignOverrun(t *testing.T) {
 	// Without a ruling, Binh answers for 28 hours of the excess and Land for 30.
 	const story = reachesBinh + `
 		64 an assign officer=cuc

@@ -104,7 +104,7 @@ func TestALateCaseIsSharedByThoseWhoCausedIt(t *testing.T) {
 	}
 }
 
-func TestLimitsThatExceedTheTotalAreTheFaultOfTheProcedure(t *testing.T) {
+func TestStepLimitsExceedingTotalAreChargedToProcedure(t *testing.T) {
 	w := newWard(t, edited(licence, "88 working hours", "81 working hours"), wardFile)
 	w.play(`
 		0 em open

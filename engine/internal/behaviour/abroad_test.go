@@ -212,7 +212,7 @@ func (b *borough) work() {
 
 var vietnamese = regexp.MustCompile(`(?m)^.*([\x{c0}-\x{d6}\x{d8}-\x{f6}\x{f8}-\x{1b0}\x{1ea0}-\x{1ef9}]|(?i)viet|decree|circular \d|civil code|directive|decision 766|one-stop|the law allows|requested late|\bVND|\+07).*$`)
 
-func TestEnglishWardMeetsNothingVietnamese(t *testing.T) {
+func TestEnglishWardSeesNoVietnameseText(t *testing.T) {
 	t.Parallel()
 	b := newBorough(t, englishBorough)
 	b.work()

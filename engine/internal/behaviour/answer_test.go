@@ -21,7 +21,7 @@ import (
 // An officer who may answer a finding sees that among their options, and its form is
 // all they need. Others see the finding once it is answered, or after three working
 // days.
-func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
+func TestFindingIsOfferedToOfficersWhoMayAnswerIt(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, engine.Remind, "an", Monday) // two working days without action then make the case idle
@@ -119,7 +119,7 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 }
 
 // One delay is one item with one answer. What is found later, or about somebody else, opens it again.
-func TestOneDelayIsOneItem(t *testing.T) {
+func TestOneDelayIsOneFindingGroupWithOneAnswer(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, engine.Remind, "an", Monday) // two working days without action then make the case idle

@@ -151,7 +151,7 @@ func (a *asking) mustRefuse(code casefile.Code, district, id string, cmd engine.
 	}
 }
 
-func TestAnAskerCannotDealWithTheOpinion(t *testing.T) {
+func TestAskerCannotActOnOwnOpinionRequest(t *testing.T) {
 	a := newAsking(t, askingWard)
 	request := a.ask("an")
 	for _, cmd := range []engine.Command{
@@ -186,7 +186,7 @@ func TestWhoeverAQuestionWasAskedForCannotAnswerIt(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestTheHolderOfTheParentCannotAnswerThroughADeputy(t *testing.T) {
+func TestAssigneeOfParentCannotAnswerThroughDeputy(t *testing.T) {
 	a := newAsking(t, strings.Replace(askingWard, "officer: dung", "officer: chi", 1))
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "claim", Actor: "binh"}))
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "consult", Actor: "binh"}))
@@ -197,7 +197,7 @@ func TestTheHolderOfTheParentCannotAnswerThroughADeputy(t *testing.T) {
 	}
 }
 
-func TestTheLastMoverIsTheAskerOfAnAutomaticMove(t *testing.T) {
+func TestLastActorIsAskerOfAutomaticTransition(t *testing.T) {
 	a := newAsking(t, askingWard)
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "queue", Actor: "an"}))
 	a.advance(Monday.AddDate(0, 0, 2))

@@ -25,7 +25,7 @@ func init() { testenv.FixProperties(5) }
 
 // Two cities run the same scenario. One is swept all the time, the other hardly ever.
 // Asked later as of any instant, both report what was true in the first at that instant.
-func TestAsOfIsWhatWasTrueThen(t *testing.T) {
+func TestAsOfQueryReturnsPastStateHoweverOftenSwept(t *testing.T) {
 	t.Parallel()
 	transitions := []string{"pass", "consult", "more", "sign", "back", "give", "withdraw", "claim", "release", "agree", "object"}
 	rapid.Check(t, func(r *rapid.T) {
@@ -173,7 +173,7 @@ func (f readOnlyStore) Lease(context.Context, string, uuid.UUID, time.Duration) 
 func (f readOnlyStore) Advance(context.Context, time.Time) error { return f.write("an instant") }
 
 // TestQueriesWriteNothing asks this of every method. Here the answers must be right, too.
-func TestAskingWritesNothing(t *testing.T) {
+func TestQueriesAnswerCorrectlyWithoutWriting(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("a").Case
 	c.MustDo(id, "consult", "an", Monday.Add(time.Minute))
@@ -198,7 +198,7 @@ func TestAskingWritesNothing(t *testing.T) {
 }
 
 // A thousand questions beside a thousand commands change no outcome.
-func TestQuestionsDisturbNobody(t *testing.T) {
+func TestConcurrentQueriesDoNotChangeCommandOutcomes(t *testing.T) {
 	t.Parallel()
 	cases, questions := 250, int64(1000)
 	if !testenv.Full {
@@ -249,7 +249,7 @@ func TestQuestionsDisturbNobody(t *testing.T) {
 	asked.CheckAudit()
 }
 
-func TestALimitStoppedWhilePausedProvesNoDue(t *testing.T) {
+func TestTimerStoppedWhilePausedHasValidProof(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "consult", "an", Monday.Add(time.Hour))

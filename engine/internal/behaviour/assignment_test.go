@@ -72,7 +72,7 @@ func (c assigningCity) wantOfficer(result engine.Result, want string) {
 	}
 }
 
-func TestACaseGoesToTheOfficerWithTheFewest(t *testing.T) {
+func TestCaseIsAssignedToLeastLoadedOfficer(t *testing.T) {
 	for name, isSummarised := range map[string]bool{"from journals": false, "from summaries": true} {
 		t.Run(name, func(t *testing.T) {
 			c := newAssigningCity(t)
@@ -118,7 +118,7 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestWhichCommandsAssignAutomatically(t *testing.T) {
+func TestOpeningForwardAndTransitionAssignOfficerAutomatically(t *testing.T) {
 	c := newAssigningCity(t)
 
 	named := deskOpening("")
@@ -145,7 +145,7 @@ func TestWhichCommandsAssignAutomatically(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnAutomaticMoveLeavesTheCaseWithTheUnit(t *testing.T) {
+func TestAutomaticTransitionLeavesCaseWithUnit(t *testing.T) {
 	c := newAssigningCity(t)
 	first := c.open(deskOpening(""), "an")
 	Must(t, c.RunOnce(t.Context()))
@@ -180,7 +180,7 @@ func TestARetryKeepsItsAssignment(t *testing.T) {
 	c.open(deskOpening("second"), "binh")
 }
 
-func TestCasesThatComeTogetherAreSharedOut(t *testing.T) {
+func TestSimultaneousCasesAreSpreadAcrossOfficers(t *testing.T) {
 	c := newAssigningCity(t)
 	results, failures := Together(10, func(int) (engine.Result, error) { return c.OpenCase(t.Context(), deskOpening("")) })
 	for _, err := range failures {
@@ -220,7 +220,7 @@ func TestAReplayChecksOnlyThatTheAssigneeWasEligible(t *testing.T) {
 	}
 }
 
-func TestAnotherRuleOfAssignmentIsAFault(t *testing.T) {
+func TestUnknownAssignmentRuleGivesDiagnostic(t *testing.T) {
 	c := newAssigningCity(t)
 	_, err := c.TryLoad(Replaced(assigningWard, "least_loaded", "in_turn"), admin.LoadOptions{})
 	if err == nil || !strings.Contains(err.Error(), "C04") {

@@ -59,7 +59,7 @@ func readAttachment(c *City, district, id, name string) string {
 	return string(b)
 }
 
-func TestAnAttachmentLivesWithItsCase(t *testing.T) {
+func TestAttachmentIsSharedWithChildAndErasedWithCase(t *testing.T) {
 	c, attachments, ahead := cityWithAttachments(t)
 	form := "%PDF-1.7 the form"
 	o := PermitOpening("one")
@@ -171,7 +171,7 @@ func TestARetryIsAnsweredAlthoughItsAttachmentFailsToClose(t *testing.T) {
 }
 
 // A crash between writing an entry and linking its attachments loses no attachment.
-func TestAnAttachmentThatACaseNamesIsNotThrownAway(t *testing.T) {
+func TestAttachmentReferencedByCaseIsNotDiscarded(t *testing.T) {
 	c, _, ahead := cityWithAttachments(t)
 	o := PermitOpening("one")
 	o.Input["form"] = receive(c, "form").ID
@@ -220,7 +220,7 @@ func TestAnAuditReadsAttachments(t *testing.T) {
 	}
 }
 
-func TestWhatAnAttachmentIs(t *testing.T) {
+func TestUploadDetectsContentTypeAndRejectsEmptyOrTruncatedFile(t *testing.T) {
 	c := VirtualCity(t)
 	for text, want := range map[string]string{
 		"%PDF-1.7":                    "application/pdf",
@@ -250,7 +250,7 @@ func TestWhatAnAttachmentIs(t *testing.T) {
 
 // Two commands that hand in one upload at the same instant both find it new. Erased in one
 // case, it stays with the other.
-func TestAnAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
+func TestSharedAttachmentIsKeptUntilErasedInLastCase(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
 	const form = "%PDF-1.7 the form"
 	upload := receive(c, form).ID
@@ -279,7 +279,7 @@ func TestAnAttachmentOfTwoCasesGoesWithTheLast(t *testing.T) {
 }
 
 // The front and back of a card are one attachment. Their names are as private as their content.
-func TestAnAttachmentOfSeveralFiles(t *testing.T) {
+func TestAttachmentCanHoldSeveralFilesWithPrivateNames(t *testing.T) {
 	c, attachments, ahead := cityWithAttachments(t)
 	o := PermitOpening("one")
 	o.Input["form"] = receive(c, "%PDF-front").Named(`C:\scans\Hoa 1.pdf`).ID + "," + receive(c, "back").Named("Hoa 2.DOCX").ID
@@ -341,7 +341,7 @@ func TestAnAttachmentOfSeveralFiles(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestADocumentReceivedOnPaper(t *testing.T) {
+func TestOnlyOfficerCanRecordDocumentAsReceivedOnPaper(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
 	o := PermitOpening("one")
 	o.Input["form"] = engine.OnPaper

@@ -83,7 +83,7 @@ states:
 `
 
 // The child is opened on Monday, and is due on Friday.
-func TestTheAuditListsAChildThatGaveItselfTime(t *testing.T) {
+func TestAuditListsChildThatPostponedItsOwnDueDate(t *testing.T) {
 	waits := map[string]time.Duration{"day": 24 * time.Hour, "week": 7 * 24 * time.Hour}
 	inputs := map[string]map[string]any{
 		"ask":  {engine.KeyReason: "No plan", engine.KeyLacks: []string{"plan"}},

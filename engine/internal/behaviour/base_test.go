@@ -13,7 +13,7 @@ import (
 
 // Two stores with the same case stand for a database before and after a restore: they reach the same sequence
 // numbers by different entries.
-func TestABaseFromALostHistoryIsRefused(t *testing.T) {
+func TestETagFromLostHistoryIsRefused(t *testing.T) {
 	lost, c := VirtualCity(t), VirtualCity(t)
 	id := lost.Open("same").Case
 	c.Open("same")
@@ -32,7 +32,7 @@ func TestABaseFromALostHistoryIsRefused(t *testing.T) {
 	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Release, Actor: "an", IfMatch: c.ETagAt(id, 2)})))
 }
 
-func TestEveryResponseNamesTheSameBase(t *testing.T) {
+func TestEveryResponseHasSameETag(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	opened := c.Open("first")
 	base := c.CaseOf("ward", opened.Case).ETag
@@ -53,7 +53,7 @@ func TestEveryResponseNamesTheSameBase(t *testing.T) {
 	}
 }
 
-func TestABaseMayNameAnEntryThatIsDueButNotStored(t *testing.T) {
+func TestETagMayNameEntryThatIsDueButNotStored(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	id := c.Open("").Case
 	Must(t, c.Store.Advance(ctx, Monday.AddDate(0, 0, 2)))
@@ -65,7 +65,7 @@ func TestABaseMayNameAnEntryThatIsDueButNotStored(t *testing.T) {
 }
 
 // The page after a withdrawal shows the end of the opinion that it recalls, before or after that is delivered.
-func TestABaseHoldsWheneverARelativesNewsIsDelivered(t *testing.T) {
+func TestETagStaysValidWheneverRelatedCasesMessageIsDelivered(t *testing.T) {
 	for _, isDelivered := range []bool{false, true} {
 		c, ctx := VirtualCity(t), t.Context()
 		id, _ := c.Consult(Monday)

@@ -99,7 +99,7 @@ func TestABatchIsIdempotent(t *testing.T) {
 	wantNotes(c, b, 2, 2, 2)
 }
 
-func TestAFaultyBatchSendsNothing(t *testing.T) {
+func TestInvalidBatchSendsNothing(t *testing.T) {
 	c := VirtualCity(t)
 	good := noteBatch(c)
 	number := c.CaseOf("ward", good.Cases[0].Ref).Number

@@ -40,7 +40,7 @@ func asJSON(t *testing.T, doc any) string {
 	return string(text)
 }
 
-func TestACaseShowsItsAccountWithThatOfARequestInAnotherDistrict(t *testing.T) {
+func TestCaseBreakdownIncludesRequestInAnotherDistrict(t *testing.T) {
 	d, id := askSlowBrigade(t)
 	shown := d.CaseOf("ward", id)
 
@@ -88,7 +88,7 @@ func TestACaseShowsItsAccountWithThatOfARequestInAnotherDistrict(t *testing.T) {
 	}
 }
 
-func TestThePictureGivesARequestTheHoursOfTheAccount(t *testing.T) {
+func TestTimelineShowsSameRequestHoursAsBreakdown(t *testing.T) {
 	d, id := askSlowBrigade(t)
 	picture := d.CaseOf("ward", id).Timeline
 
@@ -104,7 +104,7 @@ func TestThePictureGivesARequestTheHoursOfTheAccount(t *testing.T) {
 	}
 }
 
-func TestAReceivingDeskAndAnApplicantGetNoAccount(t *testing.T) {
+func TestReceivingDeskAndApplicantGetNoBreakdown(t *testing.T) {
 	d, id := askSlowBrigade(t)
 
 	atDesk, err := d.AsOfficer("near", "an").Case(t.Context(), id)

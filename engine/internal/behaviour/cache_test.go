@@ -14,7 +14,7 @@ import (
 
 // A node that wrote a case last decides without reading it. Once it detects another
 // writer, it reads again for a while.
-func TestANodeRemembersWhatItWrote(t *testing.T) {
+func TestNodeCachesCaseThatItWroteLast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s := memory.New(memory.Config{})

@@ -256,7 +256,7 @@ func TestAnObjectionIsStillShownAfterATransfer(t *testing.T) {
 	})
 }
 
-func TestWhatATransferRefuses(t *testing.T) {
+func TestInvalidTransferAndChangesToTransferredCaseAreRefused(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		k.Load(officeFile("idle", "commune"))
 		k.Load(Replaced(officeFile("far", "commune"), "north", "south"))
@@ -293,7 +293,7 @@ func TestWhatATransferRefuses(t *testing.T) {
 	})
 }
 
-func TestAVoidedSuccessorDoesNotCancelTheFirstPromise(t *testing.T) {
+func TestVoidedSuccessorDoesNotCancelOriginalDueDate(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", nil)
 		want := k.CaseOf("east", first).OriginalDue.Due
@@ -358,7 +358,7 @@ func TestALateSuccessorCountsFromItsArrival(t *testing.T) {
 	})
 }
 
-func TestTheAuditChecksATrailAgainstTheOtherDistrict(t *testing.T) {
+func TestAuditChecksCaseChainAgainstOtherDistrict(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		k.arrivals.intercept = func(opening *journal.Entry) error {
 			opening.Opening.Predecessor.EarlierCases[0].Unit = "land"
@@ -374,7 +374,7 @@ func TestTheAuditChecksATrailAgainstTheOtherDistrict(t *testing.T) {
 	})
 }
 
-func TestATrailTellsWhichRefilingBroughtANewFile(t *testing.T) {
+func TestCaseChainRecordsWhichRefilingBroughtNewFile(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		var id string
 		for _, plan := range []string{"first", "first", "second"} {
@@ -462,7 +462,7 @@ func checkTransfersThroughAnOutage(c *City, east, west string, takeDown func(dis
 	c.CheckAudit()
 }
 
-func TestATransferAfterARolloutLeavesNoDoubt(t *testing.T) {
+func TestTransferAfterRolloutKeepsVersionWithoutCaveat(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
 		time.Sleep(time.Second)

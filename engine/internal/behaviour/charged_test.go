@@ -11,7 +11,7 @@ import (
 )
 
 // An works in the ward and Dung for the police, so no list can be about both.
-func TestAChargedOfficerDoesNotMoveAListToAnotherDistrict(t *testing.T) {
+func TestChargedOfficerFilterCannotSwitchListToAnotherDistrict(t *testing.T) {
 	c := testcity.NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
 	query := view.Query{Officer: "an", Report: view.ReportFilter{OverrunIn: "2026-03", Charged: "dung"}}
 	if _, err := c.Operator().Cases(t.Context(), query); !errors.Is(err, errs.ErrInvalid) {

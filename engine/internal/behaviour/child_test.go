@@ -81,7 +81,7 @@ func TestAChildInheritsPersonalValues(t *testing.T) {
 	}
 }
 
-func TestACommandComesAfterWhatItsChildrenDid(t *testing.T) {
+func TestCommandOnParentIsOrderedAfterEarlierChildActions(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	// Silence counts after two working days, and no sweep has run. The head signs on Friday.
@@ -95,7 +95,7 @@ func TestACommandComesAfterWhatItsChildrenDid(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnEndedParentTellsItsChildren(t *testing.T) {
+func TestEndedParentNotifiesItsChildren(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	c.MustDo(parent, "withdraw", "applicant", Monday.Add(2*time.Hour))
@@ -117,7 +117,7 @@ func TestAnEndedParentTellsItsChildren(t *testing.T) {
 
 // The police do not run the requested procedure yet. That is no answer: the child waits,
 // and opens at the first instant at which they run it.
-func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
+func TestChildOpensOnceTargetDistrictAdoptsItsProcedure(t *testing.T) {
 	c := VirtualCity(t)
 	elsewhere := strings.Replace(Ward, "police:hq", "county:hq", 1)
 	c.Load(elsewhere)
@@ -152,7 +152,7 @@ func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 
 // A message that cannot be delivered is kept, holds nothing back, and arrives
 // once its case can be read again.
-func TestAStuckMessageHoldsNothingBack(t *testing.T) {
+func TestUndeliverableMessageBlocksNoOthersAndArrivesLater(t *testing.T) {
 	c := VirtualCity(t)
 	stuck, _ := c.Consult(Monday.Add(time.Hour))
 	other, _ := c.Consult(Monday.Add(time.Hour))
@@ -207,7 +207,7 @@ func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
 
 // A child that has ended takes no corrections. So the notice of its parent's end must not overtake a
 // correction, even if the first attempt to deliver that has failed.
-func TestACorrectionIsNotOvertaken(t *testing.T) {
+func TestCorrectionReachesChildBeforeNoticeOfParentsEnd(t *testing.T) {
 	for _, isDeferred := range []bool{false, true} {
 		for call, fired := 1, true; fired; call++ {
 			s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
@@ -241,7 +241,7 @@ func TestACorrectionIsNotOvertaken(t *testing.T) {
 }
 
 // An erasure behind a stuck message is carried out in every pass. That must not count as progress.
-func TestAnErasureBehindAStuckMessageLetsTheWorkEnd(t *testing.T) {
+func TestErasureBehindStuckMessageDoesNotCauseEndlessLoop(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	expect(c, "", parent, because(engine.Correct, "an", time.Time{}, "name", "Trần Thị C"))

@@ -68,7 +68,7 @@ func (c renamingCity) wantObjectionHeard(parent, child string, version int) {
 	c.CheckAudit()
 }
 
-func TestAChildHasTheVersionOfItsParentsReceipt(t *testing.T) {
+func TestChildUsesVersionInForceWhenParentWasReceived(t *testing.T) {
 	c := newRenamingCity(t)
 	parent := c.Open("").Case
 	c.upgrade(11, Police, Ward)
@@ -76,7 +76,7 @@ func TestAChildHasTheVersionOfItsParentsReceipt(t *testing.T) {
 }
 
 // Here both versions of the child fit both of the parent, so only the date chooses.
-func TestAChildHasTheVersionOfItsParentsMigration(t *testing.T) {
+func TestChildUsesVersionInForceWhenParentWasMigrated(t *testing.T) {
 	c := newRenamingCity(t)
 	early := c.Open("").Case
 	late := c.Open("").Case
@@ -94,7 +94,7 @@ func TestAChildHasTheVersionOfItsParentsMigration(t *testing.T) {
 	c.wantObjectionHeard(early, oldChild, 1)
 }
 
-func TestAChildThatIsRefusedNeverEndsTheWait(t *testing.T) {
+func TestParentKeepsWaitingIfChildOpeningIsRefused(t *testing.T) {
 	c := newRenamingCity(t)
 	c.texts["permit"] = Replaced(c.texts["permit"], "about: name}", "about: name, size: size}")
 	c.texts["opinion"] = strings.NewReplacer(
@@ -115,7 +115,7 @@ func TestAChildThatIsRefusedNeverEndsTheWait(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAChildWaitsForAVersionThatItsParentUnderstands(t *testing.T) {
+func TestChildOpeningWaitsForVersionCompatibleWithParent(t *testing.T) {
 	c := newRenamingCity(t)
 	c.upgrade(6, Replaced(Police, "district: police", "district: county"), Ward)
 	parent := c.Open("").Case

@@ -51,7 +51,7 @@ func newConfidential(t *testing.T, withCases bool) *probed {
 
 var anyReason = map[string]any{engine.KeyReason: "because"}
 
-func TestAConfidentialCaseDoesNotExistForOthers(t *testing.T) {
+func TestConfidentialCaseIsHiddenFromNonReaders(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "lan", "hoa"}
 	if !testenv.Full {
@@ -104,7 +104,7 @@ func TestOnlyThoseWhoWorkOnAConfidentialCaseReadIt(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
+func TestExcludedOfficerCannotTakePartInConfidentialCase(t *testing.T) {
 	p := newConfidential(t, true)
 	try := func(want casefile.Code, cmd engine.Command) {
 		t.Helper()
@@ -144,7 +144,7 @@ func TestAnExcludedOfficerGetsNoPartInTheCase(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
+func TestAdministratorIsNotShownWhichConfidentialCaseMoved(t *testing.T) {
 	p := newConfidential(t, true)
 	p.MustDo(p.id, "pass", "an", probeTime)
 	p.MustDo(p.id, engine.Claim, "chi", probeTime)
@@ -158,7 +158,7 @@ func TestAnAdministratorIsNotToldWhichConfidentialCaseMoved(t *testing.T) {
 }
 
 // The command line is the operator, and names the officer.
-func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T) {
+func TestOperatorHasNamedOfficersAccessToConfidentialCase(t *testing.T) {
 	t.Parallel()
 	p := newConfidential(t, true)
 	for officer, want := range map[string]error{"an": nil, "binh": errs.ErrNotFound} {
@@ -177,7 +177,7 @@ func TestTheOperatorMeetsAConfidentialCaseAsTheOfficerWhomTheyName(t *testing.T)
 }
 
 // An administrator takes away the last reader of a case, and gives the role to a new officer.
-func TestAnAuditorAdmitsAReaderIfNoneIsLeft(t *testing.T) {
+func TestAuditorCanAdmitReaderToConfidentialCaseWithNoneLeft(t *testing.T) {
 	for name, auditor := range map[string]func(*City) (*engine.Client, string){
 		"em":             func(c *City) (*engine.Client, string) { return c.AsOfficer("ward", "em"), "" },
 		"province:huong": func(c *City) (*engine.Client, string) { return c.AsOfficer("province", "huong").InDistrict("ward"), "" },
@@ -347,7 +347,7 @@ func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {
 	}
 }
 
-func TestNoSharedTotalCountsAConfidentialCaseWhoeverAsks(t *testing.T) {
+func TestSharedTotalsExcludeConfidentialCasesForEveryCaller(t *testing.T) {
 	t.Parallel()
 	with, without, secrets := newPair(t)
 	clients := func(p *probed) map[string]*engine.Client {
@@ -454,7 +454,7 @@ func adoptText(t *testing.T, c *City, version int, text string) {
 	Must(t, c.Advance(t.Context(), at.Add(time.Minute)))
 }
 
-func TestAProcedureBecomesConfidential(t *testing.T) {
+func TestConfidentialityHoldsWhenProcedureVersionChangesIt(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
 	keyed, follower := PermitOpening(""), PermitOpening("follower")
 	keyed.Key, keyed.At, follower.Follows, follower.At = "letter-7", time.Time{}, "letter-7", time.Time{}
@@ -491,7 +491,7 @@ func TestAProcedureBecomesConfidential(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnExclusionPassesToAChildCase(t *testing.T) {
+func TestOfficerExclusionIsInheritedByChildCase(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
 	c.Load(strings.NewReplacer(`police: ["police:hq"]`, "police: [lab]\n  expert: [lab]", "procedures: {", "procedures: {opinion: {version: 1}, ",
 		"units:", "units:\n  lab: {title: Giám định | Lab, officers: {kim: [police, expert], lam: [police, expert]}}").Replace(StaffedWard))
@@ -510,7 +510,7 @@ func TestAnExclusionPassesToAChildCase(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
+func TestOfficerExclusionPropagatesToOpenChild(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
 	c.Load(strings.NewReplacer(`police: ["police:hq"]`, "police: [lab]\n  expert: [lab]", "procedures: {", "procedures: {opinion: {version: 1}, ",
 		"units:", "units:\n  lab: {title: Giám định | Lab, officers: {kim: [police, expert], lam: [police, expert]}}").Replace(StaffedWard))
@@ -539,7 +539,7 @@ func TestAnExclusionReachesAChildThatIsAlreadyOpen(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnExclusionReachesAChildThatCouldNotBeOpenedYet(t *testing.T) {
+func TestOfficerExclusionPropagatesToDeferredChild(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
 	ward := strings.NewReplacer(`police: ["police:hq"]`, "police: [lab]\n  expert: [lab]",
 		"units:", "units:\n  lab: {title: Giám định | Lab, officers: {kim: [police, expert], lam: [police, expert]}}").Replace(StaffedWard)

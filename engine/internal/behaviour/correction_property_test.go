@@ -347,7 +347,7 @@ func (w *erring) checkListed(doc *report.DistrictReport) {
 
 // Corrections of every kind are mixed into random histories, with children and changes of the
 // register. None of them hides lateness or wins time, and the audit decides each again.
-func TestCorrectionsHideNothing(t *testing.T) {
+func TestRandomCorrectionsNeverHideLatenessOrGainTime(t *testing.T) {
 	t.Parallel()
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {

@@ -170,7 +170,7 @@ func TestResultStaysMissedAfterALateAnswer(t *testing.T) {
 	}
 }
 
-func TestEventsTellALateStepFromAMissedResult(t *testing.T) {
+func TestEventsDistinguishLateStepFromMissedResult(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash")
 	var got []string
 	Must(t, c.On(t.Context(), "late", func(_ context.Context, e view.Event) error {
@@ -187,7 +187,7 @@ func TestEventsTellALateStepFromAMissedResult(t *testing.T) {
 	}
 }
 
-func TestEveryLimitOfAChildCaseIsAStep(t *testing.T) {
+func TestChildCaseExpiriesCountAsLateStepsNotMissedResults(t *testing.T) {
 	c := VirtualCity(t)
 	_, child := c.Consult(Monday)
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 2, 0)))
@@ -265,7 +265,7 @@ func TestACaseCostsAsManyStoreCallsWith168WardsAsWith3(t *testing.T) {
 }
 
 // Twenty working days end on Wednesday 1 July if they count from 3 June, and on Monday 29 June from 1 June.
-func TestAnEarlierReceiptNeedsNoBuiltinButAHead(t *testing.T) {
+func TestEarlierReceiptAtOpeningNeedsConfirmationButNoBuiltin(t *testing.T) {
 	c := openCouncils(t, engine.Config{Builtins: []string{}}, "ash")
 	c.advanceTo(time.June, 3)
 	letter := requestFor("A", "Potholes")

@@ -81,7 +81,7 @@ func TestAnApplicationThatIsEnteredAgainCountsOnce(t *testing.T) {
 	}
 }
 
-func TestALateVoidCountsUntilItIsReplaced(t *testing.T) {
+func TestVoidedLateCaseIsCountedUntilReplaced(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	voidLicence(c, id, march(10, 9))
@@ -92,7 +92,7 @@ func TestALateVoidCountsUntilItIsReplaced(t *testing.T) {
 	wantMarchFigures(c, marchFigures{received: 1, late: 1})
 }
 
-func TestAVoidCorrectsTheMonthBefore(t *testing.T) {
+func TestVoidRemovesCaseFromPreviousMonthsFigures(t *testing.T) {
 	c := licenceCity(t)
 	opened, err := c.OpenCase(t.Context(), openLicence(3, march(31, 9)))
 	Must(t, err)
@@ -101,7 +101,7 @@ func TestAVoidCorrectsTheMonthBefore(t *testing.T) {
 	wantMarchFigures(c, marchFigures{})
 }
 
-func TestAReplacementIsReceivedWhenTheVoidedCaseWas(t *testing.T) {
+func TestReplacementKeepsTimeOfReceiptOfVoidedCase(t *testing.T) {
 	c := licenceCity(t)
 	opened, err := c.OpenCase(t.Context(), openLicence(3, march(31, 9)))
 	Must(t, err)

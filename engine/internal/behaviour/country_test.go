@@ -83,7 +83,7 @@ func (c *nation) count(work func()) map[string]int {
 	return calls
 }
 
-func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
+func TestFirstRequestCostIsIndependentOfWardCount(t *testing.T) {
 	ctx := t.Context()
 	clerk := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "an").InDistrict("") }
 	administrator := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "chi").InDistrict("") }
@@ -156,7 +156,7 @@ func TestAFirstRequestCostsTheSameAmongFewAndManyWards(t *testing.T) {
 	}
 }
 
-func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
+func TestLoadingWardQueriesNoOtherWard(t *testing.T) {
 	c := newNation(t, 2)
 	n := c.newNode(nil)
 	n.Load(nationWard(2)) // a node's first load looks for plans
@@ -166,7 +166,7 @@ func TestLoadingAWardAsksAboutNoOther(t *testing.T) {
 	}
 }
 
-func TestMetadataThatIsMissingOrBehindChangesNoAnswer(t *testing.T) {
+func TestMissingOrStaleMetadataChangesNoResponse(t *testing.T) {
 	c, ctx := newNation(t, 20), t.Context()
 	Must(t, ErrOf(c.newNode(nil).InDistrict("ward-2").OpenCase(ctx, PermitOpening(""))))
 	old, err := c.Item(ctx, kv.Metadata.Kind(), "ward-2", "")
@@ -241,7 +241,7 @@ func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 }
 
 // The epoch takes the position of the record that was lost.
-func TestNoMetadataIsStoredOfALostRegister(t *testing.T) {
+func TestMetadataOfLostConfigLogRecordIsNotStored(t *testing.T) {
 	ctx, s := t.Context(), &SwappedStore{Store: VirtualCity(t).Store}
 	c, earlier := AnotherNode(t, s, nil), VirtualCity(t)
 	changed := Replaced(Ward, "binh: [desk]", "em: [desk]")
@@ -265,7 +265,7 @@ func TestMetadataKeepsNothingOfAnErasedLogin(t *testing.T) {
 	}
 }
 
-func TestAWardThatWasQuietIsToldAsAnyOther(t *testing.T) {
+func TestIdleWardStillGetsAlertsAndMorningNotifications(t *testing.T) {
 	c, ctx, mail := newNation(t, 20), t.Context(), new(Outbox)
 	n := c.newNode(mail)
 	Must(t, n.RunOnce(ctx))

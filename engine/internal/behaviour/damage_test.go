@@ -238,7 +238,7 @@ func testDamagedJournal(t *testing.T, kind string, isSummarised, isRestarted boo
 }
 
 // Nobody need read a case for the alert to fire, even if its lost entry leaves only a gap in the log.
-func TestBackgroundWorkAloneFindsDamage(t *testing.T) {
+func TestBackgroundWorkDetectsDamagedCaseWithoutReads(t *testing.T) {
 	for kind := range damages {
 		c := newDamageCity(t, "")
 		broken := c.Open("")
@@ -253,7 +253,7 @@ func TestBackgroundWorkAloneFindsDamage(t *testing.T) {
 	}
 }
 
-func TestTheRelativesOfADamagedCaseStayUsable(t *testing.T) {
+func TestCasesRelatedToDamagedCaseStayUsable(t *testing.T) {
 	for _, relative := range []string{"parent", "child", "voided", "follower"} {
 		t.Run(relative, func(t *testing.T) {
 			ctx := t.Context()
@@ -374,7 +374,7 @@ func TestACaseOfWhichOnlyTheSummaryIsLeftIsDamaged(t *testing.T) {
 	}
 }
 
-func TestABatchRefusesADamagedCaseAlone(t *testing.T) {
+func TestBatchRefusesOnlyTheDamagedCase(t *testing.T) {
 	// The lookup reads a case only if it may be confidential, and then meets the damage before the command does.
 	for _, line := range []string{"", "confidential: true\n"} {
 		c := newDamageCity(t, line)
@@ -444,7 +444,7 @@ func TestABackupCopiesADamagedCase(t *testing.T) {
 }
 
 // A seal over the placeholder would make the repaired history look rewritten.
-func TestTheCopyOfALostEntryIsNotSealed(t *testing.T) {
+func TestPlaceholderForLostEntryIsNotCheckpointed(t *testing.T) {
 	c := newDamageCity(t, "")
 	c.damage("deleted", c.Open("").Case, 1)
 	to := memory.New(memory.Config{Virtual: true})

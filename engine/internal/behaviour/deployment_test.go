@@ -143,7 +143,7 @@ func refuseStart(t *testing.T, s store.Store, files fstest.MapFS, want string) {
 	}
 }
 
-func TestDeploymentFollowsItsRevision(t *testing.T) {
+func TestDeploymentAppliesFilesOnlyWithHigherRevision(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		refuseStart(d.T, d.store, d.files(1, 2), "«revision: 2»")
 		d.start(d.files(2, 2), 2, "")
@@ -202,7 +202,7 @@ func TestDeploymentStillOffersTheRoleOfAReplacedVersion(t *testing.T) {
 	})
 }
 
-func TestDeploymentYieldsToAWithdrawal(t *testing.T) {
+func TestDeploymentKeepsManualVersionWithdrawal(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2), 2, "")
 		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Version: 2, Withdraw: true}))
@@ -213,7 +213,7 @@ func TestDeploymentYieldsToAWithdrawal(t *testing.T) {
 	})
 }
 
-func TestDeploymentYieldsToAnAdoptionAndItsBindings(t *testing.T) {
+func TestDeploymentKeepsManualAdoptionAndItsBindings(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		second := licenceIn(d.files(1, 2, withChecker...))
 		Must(d.T, d.adopt(admin.Adoption{Files: second, Bindings: map[string][]string{"checker": {"desk"}}}))
@@ -224,7 +224,7 @@ func TestDeploymentYieldsToAnAdoptionAndItsBindings(t *testing.T) {
 	})
 }
 
-func TestDeploymentIsNotRolledBackByAHiddenVersion(t *testing.T) {
+func TestDeploymentRefusesAdoptingVersionThatWouldNeverApply(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2), 2, "")
 		wantInvalid(d.T, d.adopt(admin.Adoption{Procedure: "licence", Version: 1}), "no district would run version 1")
@@ -245,7 +245,7 @@ func TestDeploymentWaitsForTheLegalDate(t *testing.T) {
 	})
 }
 
-func TestDeploymentYieldsToAVersionScheduledByHand(t *testing.T) {
+func TestDeploymentKeepsManuallyScheduledVersion(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		Must(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(1, 2)), On: April}))
 		const want = "version 2 of «Licence» is scheduled for 01/04/2026"
@@ -290,7 +290,7 @@ func (d *deployment) wantClosed(want bool) {
 // closesNovember16 is the edit that adds a closure to the keeper's file.
 var closesNovember16 = []string{"revision:", "closures: [{date: '2026-11-16', title: Storm}]\nrevision:"}
 
-func TestDeploymentReopensADayOnlyThroughAnExport(t *testing.T) {
+func TestDeploymentReopensClosedDayOnlyThroughExportedFile(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 1, closesNovember16...), 1, "")
 		d.start(d.files(3, 1), 1, "stay closed, although the file omits them: 2026-11-16")
@@ -343,7 +343,7 @@ func TestDeploymentKeepsAnOmittedWorkedDayIfItsCalendarAllows(t *testing.T) {
 	}
 }
 
-func TestDeploymentByHandMayBeScheduled(t *testing.T) {
+func TestManualDeploymentCanBeScheduled(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		on := calendar.Zone{}.DateOf(Monday) + 3
 		Must(d.T, d.load(d.files(2, 2), admin.LoadOptions{On: on}))

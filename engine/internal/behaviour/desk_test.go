@@ -166,7 +166,7 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 	testcity.Must(t, err)
 }
 
-func TestOpeningsThatADeskCannotMakeElsewhere(t *testing.T) {
+func TestDeskCannotMakeRestrictedOpeningsForAnotherDistrict(t *testing.T) {
 	d := newTwoWards(t)
 	for name, change := range map[string]func(*engine.Opening){
 		"confidential":     func(o *engine.Opening) { o.Procedure = "secret" },
@@ -204,7 +204,7 @@ func TestOneCommandIDOpensDifferentCasesInTwoDistricts(t *testing.T) {
 	}
 }
 
-func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
+func TestReceivingDeskCannotSeeRelatedCases(t *testing.T) {
 	d := newTwoWards(t)
 	withdrawn := d.receive("ward", "Minh")
 	testcity.Must(t, d.send("ward", "an", withdrawn.Case, "withdraw"))
@@ -238,7 +238,7 @@ func TestRelativesOfATakenInCaseStayHidden(t *testing.T) {
 	}
 }
 
-func TestDeskHasItsRightsOnlyAsLongAsTheRegistersGiveThem(t *testing.T) {
+func TestReceivingDeskHasRightsOnlyWhileConfigLogsGrantThem(t *testing.T) {
 	merged := func(name string) string {
 		return strings.Replace(wardOfProvince("merged"), "province:", "continues: "+name+"\nprovince:", 1)
 	}

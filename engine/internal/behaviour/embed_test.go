@@ -41,7 +41,7 @@ func TestAChildsEventsNameItsParent(t *testing.T) {
 	}
 }
 
-func TestReadsAreNotLoggedAmongFailures(t *testing.T) {
+func TestReadsGoToAccessLogNotErrorLog(t *testing.T) {
 	var failures, reads strings.Builder
 	c := CityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}),
@@ -53,7 +53,7 @@ func TestReadsAreNotLoggedAmongFailures(t *testing.T) {
 	}
 }
 
-func TestACancelledCallSaysSo(t *testing.T) {
+func TestCancelledCallReturnsContextCanceled(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	ctx, cancel := context.WithCancel(t.Context())
@@ -65,7 +65,7 @@ func TestACancelledCallSaysSo(t *testing.T) {
 	}
 }
 
-func TestRefusalsHaveTheirArguments(t *testing.T) {
+func TestRefusalsCarryStructuredArguments(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "pass", "an", Monday)
@@ -97,7 +97,7 @@ func TestRefusalsHaveTheirArguments(t *testing.T) {
 	}
 }
 
-func TestAMoveThatIsNotTheHoldersNamesNoOfficer(t *testing.T) {
+func TestRefusalOfNonAssigneeTransitionNamesNoOfficer(t *testing.T) {
 	c := CityRunning(t, strings.Replace(ProcedureTexts["permit"], "everywhere:\n", "everywhere:\n  ask: {title: Hỏi | Ask, by: applicant}\n", 1))
 	id := c.Open("").Case
 	c.MustDo(id, engine.Claim, "an", Monday)

@@ -69,7 +69,7 @@ func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
 	}
 }
 
-func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
+func TestRepeatedCommandReturnsFirstResult(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("the-opening").Case
 	again, err := c.OpenCase(t.Context(), PermitOpening("the-opening"))
@@ -107,7 +107,7 @@ func TestTheSameCommandAgainGivesTheFirstAnswer(t *testing.T) {
 	}
 }
 
-func TestARefusedIDMaySucceedLater(t *testing.T) {
+func TestRefusedCommandIDCanSucceedLater(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	cmd := engine.Command{ID: "sign-it", Event: "sign", Actor: "chi", At: Monday.Add(time.Hour)}
@@ -121,7 +121,7 @@ func TestARefusedIDMaySucceedLater(t *testing.T) {
 	}
 }
 
-func TestARefusalLeavesWhatFellDue(t *testing.T) {
+func TestRefusedCommandStillRecordsDueTimerExpiry(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	_, err := c.Do(t.Context(), id, engine.Command{Event: "sign", Actor: "chi", At: Monday.AddDate(0, 0, 2)})
@@ -134,7 +134,7 @@ func TestARefusalLeavesWhatFellDue(t *testing.T) {
 	}
 }
 
-func TestTheBaseIsComparedAfterTimersFire(t *testing.T) {
+func TestIfMatchIgnoresTimerExpiryButDetectsOtherCommands(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	late := Monday.AddDate(0, 0, 2)
@@ -150,7 +150,7 @@ func TestTheBaseIsComparedAfterTimersFire(t *testing.T) {
 	}
 }
 
-func TestReopeningIsACaseThatFollows(t *testing.T) {
+func TestRefiledCaseLinksToEndedCaseAndGetsNewTimers(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "withdraw", "applicant", Monday.Add(time.Hour))
@@ -174,7 +174,7 @@ func TestReopeningIsACaseThatFollows(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestExtend(t *testing.T) {
+func TestExtensionMovesDueDateOnlyWithinAllowedAmount(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	before := c.CaseOf("ward", id).Timers[0].Due
@@ -199,7 +199,7 @@ func TestExtend(t *testing.T) {
 	}
 }
 
-func TestExtendToADate(t *testing.T) {
+func TestExtensionToDateIsAcceptedOnlyWithinAllowedRange(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case // due on Monday 9 March; three working days may be added
 	for date, nearest := range map[string]string{"2026-03-09": "2026-03-10", "2026-01-01": "2026-03-10", "2026-03-13": "2026-03-12"} {
@@ -221,7 +221,7 @@ func TestExtendToADate(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnInstantNeedsAVirtualClock(t *testing.T) {
+func TestCommandWithExplicitTimeRequiresVirtualClock(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	cmd := engine.Command{Event: "pass", Actor: "an"}
@@ -233,7 +233,7 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 
 // Running out of case numbers is a conflict, not a failure of the store: a retry would
 // not help.
-func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
+func TestExhaustedDailyCaseNumbersGiveConflict(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Parallel()
 	c := VirtualCity(t)
@@ -261,7 +261,7 @@ func (s unreadableNames) Items(ctx context.Context, kind, district string) ([]st
 }
 
 // An accepted command is answered, with ids, even if names cannot be read. A query says so.
-func TestAnAnswerFallsBackToIDsWithoutNames(t *testing.T) {
+func TestCommandResultFallsBackToIDsIfNamesAreUnreadable(t *testing.T) {
 	c := AnotherNode(t, unreadableNames{VirtualCity(t).Store}, nil)
 	opened := c.Open("")
 	if doc, err := c.Describe(t.Context(), opened); err != nil || doc.Entry.By != "an" {

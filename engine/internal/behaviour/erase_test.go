@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
+func TestErasureAlsoRemovesValuesFromRelatedCases(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	if v := c.CaseOf("police", child).Values; v["about"] == "" {

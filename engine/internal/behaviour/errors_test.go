@@ -20,7 +20,7 @@ var commandLine = regexp.MustCompile(`(^|[^a-z])--[a-z]|motcua (init|serve|demo|
 	`\b(case (open|do|show|list|due|erase|watch)|district (load|show|list|history|erase)|procedure (lint|publish|show|list|new)|token (new|list|revoke))\b`)
 
 // The engine and package render serve every front end, so none of their texts names a command or a flag.
-func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
+func TestErrorTextsNameNoCLICommandOrFlag(t *testing.T) {
 	texts, files := 0, token.NewFileSet()
 	check := func(n ast.Node) bool {
 		if s, ok := n.(*ast.BasicLit); ok && s.Kind == token.STRING {
@@ -52,7 +52,7 @@ func TestNoErrorNamesACommandOrAFlag(t *testing.T) {
 	}
 }
 
-func TestACommandOrAFlagIsNoticed(t *testing.T) {
+func TestCommandLinePatternMatchesOnlyCommandsAndFlags(t *testing.T) {
 	for text, want := range map[string]bool{
 		"load it with motcua district load": true, "see district load": true, "bỏ --at": true, "--db is missing": true, "run motcua audit": true,
 		"name the district": false, "this version of motcua does not know": false, "a one-stop office": false,

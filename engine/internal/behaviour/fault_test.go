@@ -117,7 +117,7 @@ func diagnosticsOf(call string) []storetest.Fault {
 
 // Whichever store call fails or hangs, before or after its effect, nothing is left half
 // done, and a retry gives the same answer.
-func TestEveryStoreCallFailsInTurn(t *testing.T) {
+func TestRetryGivesSameResultWhicheverStoreCallFails(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Parallel()
 	for _, op := range operations() {

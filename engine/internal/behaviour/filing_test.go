@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestALoginFilesTenApplicationsADayInADistrict(t *testing.T) {
+func TestLoginIsLimitedToTenApplicationsPerDayAndDistrict(t *testing.T) {
 	ctx := t.Context()
 	c := CityRunning(t, ProcedureTexts["permit"])
 	c.Load(Replaced(Ward, "district: ward", "district: hamlet"))
@@ -73,7 +73,7 @@ func TestALoginFilesTenApplicationsADayInADistrict(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestThePublicPagesApplyOnlyWhereTheDistrictLetsThem(t *testing.T) {
+func TestOnlineFilingWorksOnlyWhereDistrictEnablesIt(t *testing.T) {
 	ctx := t.Context()
 	c := CityRunning(t, ProcedureTexts["permit"])
 	Must(t, c.Advance(ctx, march(3, 9)))

@@ -17,7 +17,7 @@ import (
 // stalledAt is 17:00 on Wednesday, when a case has been untouched for two working days after a reminder on Monday.
 var stalledAt = time.Date(2026, 3, 4, 10, 0, 0, 0, time.UTC)
 
-func TestAStallReachesSubscribersOnce(t *testing.T) {
+func TestStalledCaseFlagReachesSubscribersOnce(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	inbox := c.Subscribe("alerts", nil)
 	id := c.Open("").Case
@@ -68,7 +68,7 @@ indicators:
   idle: {title: Idle, detector: idle, with: {after: 5 minutes}, says: "{holder} | {holder}", severity: note}
 `
 
-func TestAFlagHindersNoOfficer(t *testing.T) {
+func TestFlagEntryDoesNotBlockOfficersNextCommand(t *testing.T) {
 	// Without its extension, the move "more" leaves the case in the step, and the step late.
 	permit := Replaced(ProcedureTexts["permit"], ", at_most: 1, extends: {legal: 3 working days}", "")
 	stepDue := stalledAt.AddDate(0, 0, -1)

@@ -27,7 +27,7 @@ func openFollowing(c *City, follows string, at time.Time) view.CaseDetail {
 	return c.CaseOf("ward", a.Case)
 }
 
-func TestTheAgeSurvivesRefiling(t *testing.T) {
+func TestApplicationAgeCarriesOverToRefiledCase(t *testing.T) {
 	c := VirtualCity(t)
 	first := c.Open("").Case
 	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
@@ -49,7 +49,7 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
+func TestAuditDetectsForgedPredecessorInOpening(t *testing.T) {
 	c := VirtualCity(t)
 	first := c.Open("").Case
 	second := openFollowing(c, first, Monday.AddDate(0, 0, 1))
@@ -101,7 +101,7 @@ func TestACaseIsSimilarByTheOldNameAndTheCorrectedOne(t *testing.T) {
 	}
 }
 
-func TestARetryGetsItsAnswerAfterTheFollowedCaseOfAnotherApplicantIsVoided(t *testing.T) {
+func TestRetryReturnsFirstResultAfterOtherApplicantsPredecessorIsVoided(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	earlier := filer{name: "Hà Văn Tư"}.file(c, march(2, 9)).ID
 	o := filer{name: "Lê Thị Mai"}.opening()

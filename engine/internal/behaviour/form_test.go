@@ -153,7 +153,7 @@ func zippedDocument(t *testing.T, mainPart string, size int) string {
 	return file.String()
 }
 
-func TestFileLimitsBindOnlyApplicants(t *testing.T) {
+func TestFileLimitsApplyOnlyToApplicants(t *testing.T) {
 	c := cityWithLimits(t)
 	citizen := applicant.WithLogin(c.Engine, &view.Service{Name: "portal", District: "ward", ForApplicants: true}, "lan")
 	table := zippedDocument(t, "xl/workbook.xml", 1)
@@ -192,7 +192,7 @@ func TestFileLimitsBindOnlyApplicants(t *testing.T) {
 	}
 }
 
-func TestADownloadIsNamedByItsBytes(t *testing.T) {
+func TestDownloadExtensionFollowsContentNotUploadedName(t *testing.T) {
 	c := cityWithLimits(t)
 	table, err := c.Upload(t.Context(), strings.NewReader(zippedDocument(t, "xl/workbook.xml", 1)))
 	Must(t, err)
@@ -207,7 +207,7 @@ func TestADownloadIsNamedByItsBytes(t *testing.T) {
 	}
 }
 
-func TestTheEnginesOwnFieldsHaveTheirKeys(t *testing.T) {
+func TestBuiltinFormFieldsShowTheirLimitsAndChoices(t *testing.T) {
 	c := cityWithLimits(t)
 	opened, err := c.OpenCase(t.Context(), awning("binh", map[string]any{"photo": engine.OnPaper}))
 	Must(t, err)

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestAContactThatCannotBeReachedIsRefused(t *testing.T) {
+func TestUnusableContactDetailsAreRefused(t *testing.T) {
 	c := StaffedCity(t)
 	for contact, want := range map[string]string{
 		"hoa@mail,example":                  "e-mail address is misspelt",
@@ -37,7 +37,7 @@ func TestAContactThatCannotBeReachedIsRefused(t *testing.T) {
 	}
 }
 
-func TestACaseIsFoundWhileTheClockStandsStill(t *testing.T) {
+func TestNewCaseIsFoundUnderFrozenClock(t *testing.T) {
 	c := NewCity(t, memory.New(memory.Config{}), func() time.Time { return Monday })
 	id := c.OpenNow()
 	Must(t, ErrOf(c.Case(t.Context(), id)))
@@ -103,7 +103,7 @@ func TestOneRefusalListsEveryBadKey(t *testing.T) {
 	}
 }
 
-func TestEveryWayToWriteAnInputIsTheSameCommand(t *testing.T) {
+func TestEquivalentInputEncodingsGiveSameCommand(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("one")
 
@@ -137,7 +137,7 @@ func TestTextThatLooksLikeAnUploadIsTheValueOfItsField(t *testing.T) {
 }
 
 // That is what --doc and --on-paper send, if they name a field.
-func TestAPersonCannotGiveAFieldAFile(t *testing.T) {
+func TestFileIsRefusedAsValueOfDataField(t *testing.T) {
 	c, _, _ := cityWithAttachments(t)
 	for _, name := range []string{ScanID, engine.OnPaper} {
 		opening := PermitOpening("")

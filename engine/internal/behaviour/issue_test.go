@@ -20,7 +20,7 @@ var releasing = strings.NewReplacer(
 	"not_by: [pass], ", "not_by: [pass], issues: [notice, redacted], ",
 ).Replace(ProcedureTexts["permit"])
 
-func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
+func TestTransitionIssuesDocumentVersionHeldAtThatTime(t *testing.T) {
 	ctx := t.Context()
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: new(memory.Attachments)}, releasing)
 	Must(t, c.Advance(ctx, Monday))
@@ -56,7 +56,7 @@ func TestAMoveIssuesTheFileThatTheCaseHolds(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
+func TestReplacingAnotherOfficersDecisionFileNeedsHeadsConfirmation(t *testing.T) {
 	replace := func(c *beesCase, actor, name string) (isPending bool) {
 		c.T.Helper()
 		c.do(actor, engine.Correct, engine.Command{Input: map[string]any{name: ScanID, engine.KeyReason: "wrong file"}})
@@ -110,7 +110,7 @@ func TestReplacingAnothersDecisionNeedsAHead(t *testing.T) {
 	}
 }
 
-func TestALimitInMonthsWarnsInAnyUnit(t *testing.T) {
+func TestLimitInMonthsAcceptsWarningsInAnyTimeUnit(t *testing.T) {
 	// The case is opened on Monday 2 March and due on Thursday 2 April, or 42 days later after the pause.
 	for _, x := range []struct{ warning, plain, paused string }{
 		{"5 days", "03-27 17:00", "05-08 17:00"}, // brought forward from a Saturday

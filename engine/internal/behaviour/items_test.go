@@ -26,7 +26,7 @@ func (serverStore) IsElsewhere(context.Context) (bool, error)   { return true, n
 
 // A node spares a program's requests the reading of token and register. All the same, a revocation or a
 // dismissal holds on every node from the instant at which it is acknowledged.
-func TestNoNodeReliesOnWhatIsKnownToBeChanged(t *testing.T) {
+func TestRevocationAndDismissalTakeEffectOnEveryNodeImmediately(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		ctx, s := t.Context(), serverStore{storetest.NewFaulty(memory.New(memory.Config{}))}
@@ -56,7 +56,7 @@ func TestNoNodeReliesOnWhatIsKnownToBeChanged(t *testing.T) {
 	})
 }
 
-func TestWardsAreListedWithoutTheirRegisters(t *testing.T) {
+func TestDistrictTitlesReadsNoConfigLog(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, s, nil)
 	c.Load(strings.Replace(Ward, "district: ward", "district: merged\ntitle: Mới | New\ncontinues: [ward]", 1))

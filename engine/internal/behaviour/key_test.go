@@ -22,7 +22,7 @@ func keyed(key string) engine.Opening {
 	return o
 }
 
-func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
+func TestExternalKeyOpensOneCaseAndIdentifiesIt(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("") // its number ends with 0001
 	an := c.As(view.Identity{District: "ward", Officer: "an"})
@@ -69,7 +69,7 @@ func TestAKeyOpensOneCaseAndNamesIt(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
+func TestMisleadingCaseKeyIsRefused(t *testing.T) {
 	c := VirtualCity(t)
 	other := c.Open("")
 	for _, key := range []string{
@@ -86,7 +86,7 @@ func TestAKeyThatCouldMisleadIsRefused(t *testing.T) {
 	}
 }
 
-func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
+func TestUnknownKeyResolvesToNoOtherCase(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	first := c.Open("")
 	by := func(channel journal.Channel) *engine.Client {
@@ -139,7 +139,7 @@ func TestAnUnknownKeyNamesNoOtherCase(t *testing.T) {
 	}
 }
 
-func TestAnErasureDoesNotFreeAKey(t *testing.T) {
+func TestCaseKeyStaysTakenAfterErasure(t *testing.T) {
 	c := VirtualCity(t)
 	_, err := c.OpenCase(t.Context(), keyed("PP-1"))
 	Must(t, err)
@@ -155,7 +155,7 @@ func TestAnErasureDoesNotFreeAKey(t *testing.T) {
 	}
 }
 
-func TestKeysSurviveAMerger(t *testing.T) {
+func TestCaseKeysSurviveDistrictMerger(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(strings.NewReplacer("district: ward", "district: hamlet", "head: an", "head: ba", "{an:", "{ba:", "binh", "bon", "chi", "nam").Replace(Ward))
 	first, err := c.OpenCase(t.Context(), keyed("PP-1"))
@@ -208,7 +208,7 @@ func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
 	}
 }
 
-func TestPunctuationIsNoPartOfAnID(t *testing.T) {
+func TestHyphensDoNotCountTowardsCaseIDPrefix(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	for ref, want := range map[string]error{id[:8]: nil, "----": errs.ErrNotFound, id[:1] + "---": errs.ErrNotFound} {

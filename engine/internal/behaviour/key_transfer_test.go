@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestAKeyNamesItsApplicationInEveryDistrictThatHeldIt(t *testing.T) {
+func TestKeyFindsTransferredApplicationInEveryDistrictThatHeldIt(t *testing.T) {
 	stores := map[string]func(*testing.T) (store.Store, error){
 		"memory": func(*testing.T) (store.Store, error) { return memory.New(memory.Config{Virtual: true}), nil },
 		"sqlite": func(t *testing.T) (store.Store, error) {
@@ -148,7 +148,7 @@ func (keys transferredKeys) check(t *testing.T, c councils, senderID, receiverID
 	})
 }
 
-func TestAKeyNamesTheSuccessorAfterSenderAndReceiverMerge(t *testing.T) {
+func TestKeyFindsSuccessorCaseAfterSenderAndReceiverMerge(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash", "birch")
 	c.receive("ash", "A")
 	successor := c.transfer("ash", "A", "birch")
@@ -182,7 +182,7 @@ func TestATransferredKeyWorksWhileOtherDistrictsAreUnreachable(t *testing.T) {
 	wantCaseOfKey(t, c.clerk("birch"), "back", keys.backLatest)
 }
 
-func TestAKeyNamesTheFirstCaseAsOfATimeBeforeItsTransfer(t *testing.T) {
+func TestKeyFindsFirstCaseAsOfTimeBeforeTransfer(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash", "birch")
 	first := c.receive("ash", "A")
 	c.advanceTo(time.June, 3)

@@ -106,7 +106,7 @@ func (l *led) answerFinding(officer, text string) int64 {
 	return l.mustSend(officer, engine.Command{Event: engine.AnswerFinding}, text)
 }
 
-func TestALeaderReadsAndEachLookIsLogged(t *testing.T) {
+func TestLeaderCanReadCasesAndEachReadIsLogged(t *testing.T) {
 	l := newLed(t)
 	seq := l.answerFinding("an", "the register was down")
 	tests := map[string]struct{ reads, isLeader bool }{
@@ -129,7 +129,7 @@ func TestALeaderReadsAndEachLookIsLogged(t *testing.T) {
 	}
 }
 
-func TestAReminderStaysUntilTheHolderActs(t *testing.T) {
+func TestReminderStaysUntilAssigneeActs(t *testing.T) {
 	l := newLed(t)
 	l.wantRefusal(casefile.CodeNotYours, "hoa", engine.Command{Event: engine.Remind})
 	l.wantRefusal(casefile.CodeNotYours, "binh", engine.Command{Event: engine.Remind})
@@ -216,7 +216,7 @@ func TestAReviewRemovesNoFinding(t *testing.T) {
 	l.CheckAudit()
 }
 
-func TestNobodyAcceptsAnAnswerOnAFindingThatNamesThem(t *testing.T) {
+func TestOfficerCannotAcceptAnswerToFindingAboutThemselves(t *testing.T) {
 	l := newLed(t)
 	l.Load(Replaced(ledWard, "head: tam, officers: {tam: []}", "head: an, officers: {an: []}"))
 	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 15)))
@@ -226,7 +226,7 @@ func TestNobodyAcceptsAnAnswerOnAFindingThatNamesThem(t *testing.T) {
 	})
 }
 
-func TestAnyHeadAboveAssignsAndTheNearestSeesWhatIsUnassigned(t *testing.T) {
+func TestAnySuperiorHeadCanAssignAndNearestSeesUnassignedCases(t *testing.T) {
 	l := newLed(t)
 	o := PermitOpening("")
 	o.At = time.Time{}

@@ -32,7 +32,7 @@ func (s *tornStore) Append(ctx context.Context, district string, expect int64, r
 	return s.Store.Append(ctx, district, expect, records)
 }
 
-func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
+func TestInterruptedMergerIsCompletedByNextLoad(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	broken := AnotherNode(t, &tornStore{Store: c.Store, left: 1}, nil)
@@ -60,7 +60,7 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestTheAuthorOfAFileServedBeforeIt(t *testing.T) {
+func TestDistrictFileAuthorMustAlreadyBeOfficer(t *testing.T) {
 	c := VirtualCity(t)
 	load := func(by, file string, want error) {
 		t.Helper()
@@ -78,7 +78,7 @@ func TestTheAuthorOfAFileServedBeforeIt(t *testing.T) {
 	load("hoa", strings.Replace(withHoa(Ward), "district: ward", "district: new", 1), nil) // nobody served there before
 }
 
-func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
+func TestDroppingProcedureWithOpenCasesGivesWarning(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	if err := c.RunOnce(t.Context()); err != nil {
@@ -92,7 +92,7 @@ func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
 	}
 }
 
-func TestAWardIsAskedForAsOne(t *testing.T) {
+func TestMergedWardIsQueriedAsOneDistrict(t *testing.T) {
 	c := VirtualCity(t)
 	old := c.Open("").Case
 	c.Load(MergedWard)
@@ -135,7 +135,7 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 
 // A ward that sends child cases to a district sends them to the district that continues
 // it from then on, whatever its own file says.
-func TestNewCasesGoToWhoContinues(t *testing.T) {
+func TestNewChildCasesGoToSuccessorDistrict(t *testing.T) {
 	c := VirtualCity(t)
 	joined := strings.NewReplacer(
 		"district: police", "district: region\ncontinues: police",
@@ -169,7 +169,7 @@ func TestNewCasesGoToWhoContinues(t *testing.T) {
 
 // An id in two merging wards is one person if both give it the same name and login.
 // Otherwise it is two people whom nobody could tell apart.
-func TestOnePersonOfTwoWards(t *testing.T) {
+func TestMergerAcceptsSharedOfficerIDOnlyForSamePerson(t *testing.T) {
 	for _, second := range []struct {
 		person string
 		one    bool
@@ -201,7 +201,7 @@ func TestOnePersonOfTwoWards(t *testing.T) {
 
 // Cases keep the version under which they were opened, and need its roles. A file may
 // bind those roles, and gets a warning if it does not.
-func TestRolesOfAnOlderVersionCount(t *testing.T) {
+func TestDistrictFileMayBindRolesOfOlderProcedureVersion(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	newer := strings.NewReplacer("version: 1", "version: 2", "boss", "chief").Replace(ProcedureTexts["permit"])

@@ -217,7 +217,7 @@ func checkLinearizable(t *testing.T, s store.Store, run func(*callHistory, conte
 	return nil
 }
 
-func TestAnOrderExplainsWhatCallersAreTold(t *testing.T) {
+func TestConcurrentEngineCallsAreLinearizable(t *testing.T) {
 	for name, open := range map[string]func(t *testing.T) (store.Store, error){
 		"memory": func(*testing.T) (store.Store, error) { return memory.New(memory.Config{Virtual: true}), nil },
 		"sqlite": func(t *testing.T) (store.Store, error) {

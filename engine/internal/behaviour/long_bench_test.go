@@ -23,7 +23,7 @@ const (
 )
 
 // The node remembers the findings of a long journal. Neither an answer nor the passing of time may leave them stale.
-func TestTheQuestionsOfALongCaseFollowItsJournalAndTheTime(t *testing.T) {
+func TestCachedFindingsOfLongCaseNeverGoStale(t *testing.T) {
 	ward := newBouncingWard(t)
 	long := ward.openCases(1, 70)[0]
 	isOffered := func(officer string) bool {

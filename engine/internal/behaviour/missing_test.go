@@ -83,7 +83,7 @@ func clerkWorks(t *testing.T, e *engine.Engine, district string) string {
 	return opened.Case
 }
 
-func TestAClerkAsksAboutTheirWardOnly(t *testing.T) {
+func TestClerkRequestsQueryOnlyTheirOwnWard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		defer StartRun(t, c.Engine)()
@@ -97,7 +97,7 @@ func TestAClerkAsksAboutTheirWardOnly(t *testing.T) {
 }
 
 // The police are down, and so is every call across districts.
-func TestOneWardsTroubleStaysItsOwn(t *testing.T) {
+func TestOutageOfOneDistrictDoesNotAffectOthers(t *testing.T) {
 	for _, diag := range []storetest.Fault{{District: "police"}, {District: "police", Hang: true}} {
 		for _, isNewNode := range []bool{false, true} {
 			t.Run(fmt.Sprintf("hangs=%t/new node=%t", diag.Hang, isNewNode), func(t *testing.T) {
@@ -232,7 +232,7 @@ func (s lockedStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 }
 
 // More wards are locked than are worked on at a time. One of them is asked for an opinion by the ward.
-func TestTimersFireBesideLockedWards(t *testing.T) {
+func TestTimersFireWhileOtherWardsAreLocked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		for i := range 10 {
@@ -274,7 +274,7 @@ func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 	})
 }
 
-func TestARequestHasNoAccountWhileItsDistrictIsDown(t *testing.T) {
+func TestRequestHasNoTimeBreakdownWhileItsDistrictIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		id := c.OpenNow()

@@ -85,7 +85,7 @@ func TestADeadNodesDistrictsAreTakenOver(t *testing.T) {
 	})
 }
 
-func TestANodeDoesNotReadWhatItWrote(t *testing.T) {
+func TestNodeDoesNotRereadItsOwnWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s := &countingStore{Store: memory.New(memory.Config{})}
@@ -125,7 +125,7 @@ func (s *slowPoliceStore) Load(ctx context.Context, keys []store.Key) ([]store.L
 	return s.Store.Load(ctx, keys)
 }
 
-func TestRunOnceLeavesNoMessageToASlowDistrictUnreported(t *testing.T) {
+func TestRunOnceReportsMessagesUndeliveredToSlowDistrict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s := &slowPoliceStore{Store: memory.New(memory.Config{})}
@@ -323,7 +323,7 @@ func TestAQuerySeesWhatAnotherNodeHasAcknowledged(t *testing.T) {
 	})
 }
 
-func TestANodeGoesByTheStoresClock(t *testing.T) {
+func TestNodeUsesStoreClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		r := &remoteStore{Store: memory.New(memory.Config{})}
@@ -349,7 +349,7 @@ func TestANodeGoesByTheStoresClock(t *testing.T) {
 	})
 }
 
-func TestClocksTooFarApartDecideNothing(t *testing.T) {
+func TestExcessiveClockSkewBlocksDecisions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		r := &remoteStore{Store: memory.New(memory.Config{})}

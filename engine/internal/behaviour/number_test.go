@@ -65,7 +65,7 @@ func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Result, e
 // A hundred openings are always running on three nodes of one database, and the nodes
 // are killed. Each day's numbers have no gap and no duplicate, which the audit checks,
 // and a retry gets the number that was acknowledged.
-func TestNumbersOfNodesThatAreKilled(t *testing.T) {
+func TestCaseNumbersStayGaplessAndUniqueWhenNodesAreKilled(t *testing.T) {
 	h := newHarness(t, "postgres")
 	told := map[string]string{} // numbers by command
 	for range 2 {

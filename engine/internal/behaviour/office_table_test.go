@@ -272,11 +272,11 @@ func forEachTableRun(t *testing.T, tables []tableRun, check func(t *testing.T, r
 	}
 }
 
-func TestKeepingEveryRowOfATableBlamesNobody(t *testing.T) {
+func TestNobodyIsBlamedIfEveryStepKeepsItsTimeBudget(t *testing.T) {
 	forEachTableRun(t, inventedTables(), checkNobodyIsBlamed)
 }
 
-func TestSampleKeepingEveryRowOfATableBlamesNobody(t *testing.T) {
+func TestSampleNobodyIsBlamedIfEveryStepKeepsItsTimeBudget(t *testing.T) {
 	forEachTableRun(t, sampleTables(t), checkNobodyIsBlamed)
 }
 
@@ -292,11 +292,11 @@ func checkNobodyIsBlamed(t *testing.T, run tableRun, rows []publishedRow) {
 	}
 }
 
-func TestOnlyTheOfficeThatOverrunsItsRowHasAShare(t *testing.T) {
+func TestOnlyOfficeThatOverrunsItsStepIsChargedWithDelay(t *testing.T) {
 	forEachTableRun(t, inventedTables(), checkOnlySlowOfficeHasShare)
 }
 
-func TestSampleOnlyTheOfficeThatOverrunsItsRowHasAShare(t *testing.T) {
+func TestSampleOnlyOfficeThatOverrunsItsStepIsChargedWithDelay(t *testing.T) {
 	forEachTableRun(t, sampleTables(t), checkOnlySlowOfficeHasShare)
 }
 

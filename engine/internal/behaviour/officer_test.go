@@ -118,7 +118,7 @@ func TestAnExcludedOfficerGetsAConfidentialCaseNeitherByReturnNorByName(t *testi
 	c.CheckAudit()
 }
 
-func TestAReopenedCaseRemembersItsOfficers(t *testing.T) {
+func TestReopenedCaseKeepsItsAssignedOfficers(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.OpenNow()
 	c.Act(id, "pass", "binh")
@@ -133,7 +133,7 @@ func TestAReopenedCaseRemembersItsOfficers(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnApplicantLearnsOfNoReturn(t *testing.T) {
+func TestApplicantDoesNotSeeInternalReturns(t *testing.T) {
 	c := CityRunning(t, ProcedureTexts["permit"])
 	client := login(c, portal, "b")
 	number, id := applyOnline(t, c, client)

@@ -78,7 +78,7 @@ func TestABackdatedReceiptFollowsACorrectedLimit(t *testing.T) {
 
 // An earlier receipt can add more lateness than excess. The difference is the procedure's, so an officer's share may
 // fall below the fifth from which overdue names it. The case stays overdue, and the officer keeps the same hours.
-func TestAnEarlierReceiptCanLeaveAShareTooSmallToName(t *testing.T) {
+func TestEarlierReceiptCanDropOfficersShareBelowFindingThreshold(t *testing.T) {
 	c := licenceCity(t)
 	opened, err := c.OpenCase(t.Context(), openLicence(3, march(2, 9)))
 	Must(t, err)

@@ -228,7 +228,7 @@ func TestNoCommandInARequestChangesItsParent(t *testing.T) {
 	}
 }
 
-func TestAnErasureGoesDownByName(t *testing.T) {
+func TestErasurePropagatesToRequestsByFieldName(t *testing.T) {
 	c := newInspection(t)
 	for _, id := range c.requests {
 		Must(t, c.send("police", "nam", id, engine.Note, anyReason))
@@ -287,7 +287,7 @@ func TestAnErasureInARequestSparesTheBackupsOfItsParent(t *testing.T) {
 	}
 }
 
-func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
+func TestErasureInRequestDoesNotHideDataLossInOtherCases(t *testing.T) {
 	for _, loss := range []struct{ district, name string }{{"ward", "name"}, {"ward", "minutes"}, {"police", "name"}} {
 		c := newInspection(t)
 		c.answer("inspect")
@@ -310,7 +310,7 @@ func TestAnErasureInARequestExcusesNoLossElsewhere(t *testing.T) {
 	}
 }
 
-func TestAnAnswerThatIsErasedOnItsWayPassesTheAudit(t *testing.T) {
+func TestAnswerErasedBeforeDeliveryPassesAudit(t *testing.T) {
 	c := newInspection(t)
 	answer := engine.Command{Event: "inspected", Input: map[string]any{"minutes": c.upload("minutes")}}
 	Must(t, ErrOf(c.AsOfficer("police", "nam").Do(t.Context(), c.requests["inspect"], answer)))
@@ -361,7 +361,7 @@ func checkListedAsUntraced(t *testing.T, alone store.Store, number string) {
 	}
 }
 
-func TestAValueThatWasErasedBeforeARequestIsNoLoss(t *testing.T) {
+func TestValueErasedBeforeRequestIsNotReportedAsLost(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	Must(t, ErrOf(c.Do(t.Context(), id, Erasure("name"))))
@@ -396,7 +396,7 @@ func checkBackupWarnings(c *City, district string, want ...string) *memory.Store
 	return to
 }
 
-func TestTheAskingCaseKeepsTheReasonForAnOpinion(t *testing.T) {
+func TestParentCaseKeepsReasonGivenForOpinion(t *testing.T) {
 	c := newInspection(t)
 	Must(t, c.send("police", "nam", c.requests["view"], "object", map[string]any{engine.KeyReason: "No fire exit"}))
 	Must(t, c.send("police", "nam", c.requests["written"], "object", map[string]any{engine.KeyReason: "Our own affair"}))

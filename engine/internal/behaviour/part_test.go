@@ -101,7 +101,7 @@ func documentTitles(ask applicant.Ask) (titles []string) {
 // endOfMarch returns the midnight that ends a day of March 2026 in Viet Nam.
 func endOfMarch(day int) time.Time { return time.Date(2026, 3, day, 17, 0, 0, 0, time.UTC) }
 
-func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
+func TestPublicLookupShowsDocumentsRequestedByChildCase(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	before := c.lookUp()
 	_, err := c.police.Do(t.Context(), c.child(0), engine.Command{
@@ -141,7 +141,7 @@ func TestTheLookupShowsWhatAChildAsksFor(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestTheSlipsOfAChildAreForTheApplicantsOwnCase(t *testing.T) {
+func TestChildCaseSlipsReferToApplicantsOwnCase(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(0), "request", "dung")
 	Must(t, ErrOf(c.send(c.firstAsk())))
@@ -185,7 +185,7 @@ func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
 	}
 }
 
-func TestTwoChildrenAreAnsweredOneAtATime(t *testing.T) {
+func TestApplicantAnswersTwoChildRequestsOneAtATime(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(1), "request", "dung")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
@@ -242,7 +242,7 @@ func TestAnUploadGoesToTheRequestThatTheApplicantSaw(t *testing.T) {
 	}
 }
 
-func TestAGrandchildAsksTheApplicant(t *testing.T) {
+func TestGrandchildCaseCanAskApplicantForDocuments(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(1), "refer", "dung")
 	Must(t, c.RunOnce(t.Context()))
@@ -258,7 +258,7 @@ func TestAGrandchildAsksTheApplicant(t *testing.T) {
 	}
 }
 
-func TestSomeChildrenAskNothingOfTheApplicant(t *testing.T) {
+func TestApplicantIsNotAskedByFinishedReplacedOrOrphanedChild(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(0), "finish", "dung")
 	c.wantNothingMissing("a child waits to hand over")
@@ -276,7 +276,7 @@ func TestSomeChildrenAskNothingOfTheApplicant(t *testing.T) {
 	c.wantNothingMissing("the case has ended")
 }
 
-func TestTheEarliestRequestComesFirst(t *testing.T) {
+func TestApplicantSeesEarliestChildRequestFirst(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(0), "request", "dung")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 1)))
@@ -290,7 +290,7 @@ func TestTheEarliestRequestComesFirst(t *testing.T) {
 	}
 }
 
-func TestAConfidentialCaseShowsNoWordsOfItsChild(t *testing.T) {
+func TestConfidentialCaseHidesTitlesAndReasonOfChildRequest(t *testing.T) {
 	texts := PartTexts()
 	for name := range texts {
 		texts[name] += "confidential: true\n"
@@ -318,7 +318,7 @@ func TestAnApplicantAtAPortalSeesWhatAChildAsksFor(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestALookupOutlastsTheDistrictOfAChild(t *testing.T) {
+func TestPublicLookupWorksWhileChildsDistrictIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s := spreadStore{storetest.NewFaulty(memory.New(memory.Config{}))}
@@ -342,7 +342,7 @@ func TestALookupOutlastsTheDistrictOfAChild(t *testing.T) {
 }
 
 // The police run a confidential version of the opinion, which was published after the permit.
-func TestAConfidentialChildIsNotShownInAnOpenCase(t *testing.T) {
+func TestConfidentialChildIsHiddenInNonConfidentialParent(t *testing.T) {
 	texts := PartTexts()
 	city := cityOfParts(t, texts)
 	for _, name := range []string{"opinion", "study"} {

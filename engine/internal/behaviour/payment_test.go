@@ -151,7 +151,7 @@ func TestTheBankCannotConfirmWhatTheCashierHasTaken(t *testing.T) {
 
 // The five working days would end on Monday the 18th, but the timer stands from Tuesday the 12th to Thursday the 21st.
 // The days of both moves do not count as used, so all five are left: the 21st, 22nd, 25th, 26th and 27th.
-func TestTheTimeOfAPaymentIsTheApplicants(t *testing.T) {
+func TestPaymentWaitCountsAsApplicantsTime(t *testing.T) {
 	a := chargedSearch(t)
 	Must(t, a.Advance(t.Context(), inJanuary(21, 10)))
 	if waiting := a.CaseOf("ward", a.search); waiting.AnyOverdue || len(waiting.Findings) > 0 {

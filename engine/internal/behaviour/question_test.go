@@ -136,14 +136,14 @@ func TestReadingOnlyTheQuestionIsLogged(t *testing.T) {
 	}
 }
 
-func TestTheQuestionOfADeclinedRequestGoesToTheDesk(t *testing.T) {
+func TestDeskReadsQuestionOfDeclinedRequest(t *testing.T) {
 	q := newQuestioning(t, "safety", "")
 	if got := q.shownTo("ward", "an", q.request().ID).Question; got != exitQuestion {
 		t.Errorf("the desk reads %q", got)
 	}
 }
 
-func TestTheDeskAnswersForNoChosenOfficeThatHasNotObjected(t *testing.T) {
+func TestDeskCannotAnswerForChosenOfficeThatHasNotObjected(t *testing.T) {
 	q := newQuestioning(t, "brigade:prevention", "")
 	if requests := q.Row("ward", q.parent).Children; len(requests) != 1 || !requests[0].IsDeclined {
 		t.Errorf("the requests are %+v, want only the declined one", requests)
@@ -181,7 +181,7 @@ func TestTheDeskAnswersForAnObjectorThatCannotBeAskedAgain(t *testing.T) {
 	q.CheckAudit()
 }
 
-func TestTheAskerOpensOnlyTheAnswerToTheQuestion(t *testing.T) {
+func TestAskingOfficeCanOpenOnlyTheAnswersAttachment(t *testing.T) {
 	q := newQuestioning(t, "brigade:prevention", "answers: [ward]\n")
 	ref := q.objectWithFile()
 	request := q.request().ID
@@ -223,7 +223,7 @@ func TestAWithdrawnAnswerToAQuestionLeavesNoFile(t *testing.T) {
 	q.mustWithhold("chi", ref, errs.ErrNotFound)
 }
 
-func TestAQuestionInAnUnreachableDistrictSaysSo(t *testing.T) {
+func TestQuestionInUnreachableDistrictIsShownAsUnavailable(t *testing.T) {
 	q := newQuestioning(t, "safety", "answers: [ward]\n")
 	request := q.request().ID
 	q.store.Inject(storetest.Fault{District: "ward"})

@@ -79,7 +79,7 @@ func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
 	}
 }
 
-func TestAnApplicantsFiledUploadsCountForADay(t *testing.T) {
+func TestFiledUploadsCountAgainstApplicantQuotaForOneDay(t *testing.T) {
 	var ahead time.Duration
 	c := CityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{},
@@ -100,7 +100,7 @@ func TestAnApplicantsFiledUploadsCountForADay(t *testing.T) {
 	Must(t, upload())
 }
 
-func TestALowDiskStopsOnlyApplicants(t *testing.T) {
+func TestLowDiskSpaceBlocksOnlyApplicants(t *testing.T) {
 	scan := strings.NewReader(scanOfPaper + strings.Repeat(" ", 1<<20))
 	c := CityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{},

@@ -13,7 +13,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
-func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
+func TestOfTwoConcurrentCommandsOnSameVersionOneWins(t *testing.T) {
 	c := VirtualCity(t)
 	for round := range 30 {
 		id := c.Open("").Case
@@ -40,7 +40,7 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
+func TestOpeningsWithSameIDAtOnceCreateOneCase(t *testing.T) {
 	c := VirtualCity(t)
 	for round := range 30 {
 		answers, failures := Together(4, func(int) (engine.Result, error) {
@@ -68,7 +68,7 @@ func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
 
 // Many callers work on few cases, through two engines, with sweeps in between. Every
 // acknowledged command is in the journal once.
-func TestManyCallersOnFewCases(t *testing.T) {
+func TestManyCallersGetEachAcknowledgedCommandJournalledOnce(t *testing.T) {
 	c := VirtualCity(t)
 	engines := []*City{c, AnotherNode(t, c.Store, nil)}
 	cases := []string{c.Open("").Case, c.Open("").Case, c.Open("").Case}
@@ -106,7 +106,7 @@ func TestManyCallersOnFewCases(t *testing.T) {
 }
 
 // Two districts with sessions of their own, decided at once: each as if alone.
-func TestDistrictsDoNotShareHours(t *testing.T) {
+func TestConcurrentDistrictsUseTheirOwnOfficeHours(t *testing.T) {
 	c := NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
 	early := strings.Replace(strings.Replace(Ward, "district: ward", "district: early", 1), "units:",
 		"sessions:\n  - {days: mon-fri, hours: [\"07:30-11:30\", \"12:30-16:30\"]}\nunits:", 1)

@@ -43,7 +43,7 @@ func untestedBlocks(t *testing.T, guide string) (untested []string) {
 }
 
 // The code in the README and in the guide comes from examples, which are compiled and run.
-func TestGuidesShowTheExamples(t *testing.T) {
+func TestGuideCodeMatchesCompiledExamples(t *testing.T) {
 	if !strings.Contains(readText(t, "../../../README.md"), "```go\n"+readText(t, "../../examples/first/main.go")+"```") {
 		t.Error("the README does not show the first program whole")
 	}

@@ -59,7 +59,7 @@ func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
 	l.CheckAudit()
 }
 
-func TestTheNewHolderIsNotChargedWithEarlierDelay(t *testing.T) {
+func TestNewAssigneeIsNotChargedWithEarlierDelay(t *testing.T) {
 	l := newLed(t)
 	before := l.seenBy("son")
 	l.reassign("son", engine.Reassignment{From: "an", To: "binh"}, 1, 0)

@@ -67,7 +67,7 @@ func wantVersion(c *City, id string, version, dueDay int) {
 	}
 }
 
-func TestTheTimeOfReceiptChoosesTheVersion(t *testing.T) {
+func TestTimeOfReceiptSelectsProcedureVersion(t *testing.T) {
 	c := licenceCity(t)
 	neighbour := mustOpen(c, openLicence(3, march(6, 9)))
 	voided := mustOpen(c, openLicence(3, march(6, 9)))
@@ -109,7 +109,7 @@ func TestTheTimeOfReceiptChoosesTheVersion(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestACaseThatCannotTakeTheVersionOfItsReceipt(t *testing.T) {
+func TestCaseMustBeVoidedIfItCannotMigrateToVersionAtReceipt(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(9, 0), "stops: [collect]", "stops: [collect, ask]")
 	later := mustOpen(c, openLicence(3, march(9, 8)))
@@ -132,7 +132,7 @@ func TestACaseThatCannotTakeTheVersionOfItsReceipt(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestWhichVersionsTakeAnEarlierReceipt(t *testing.T) {
+func TestEarlierReceiptSelectsVersionThenInForceUnlessWithdrawn(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(3, 0), needsAPlan...)
 	adoptLicence(c, 3, march(4, 0))
@@ -227,7 +227,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 }
 
 // Otherwise the desk could state a false receipt, withdraw it, and keep its version unseen.
-func TestOnlyAHeadDeclinesAReceiptWhoseVersionStays(t *testing.T) {
+func TestOnlyHeadCanDeclineEarlierReceiptIfCaseCannotMigrate(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(9, 0), halfTheTime...)
 	open, ended := mustOpen(c, receivedOn("2026-03-06T09:00", march(9, 8))), mustOpen(c, receivedOn("2026-03-06T09:00", march(9, 8)))
@@ -276,7 +276,7 @@ func wantPreview(c *City, id string, o engine.Opening, texts ...string) {
 	}
 }
 
-func TestACaseSaysThatItsVersionIsInDoubt(t *testing.T) {
+func TestCaseShowsCaveatAboutItsProcedureVersion(t *testing.T) {
 	c := licenceCity(t)
 	neighbour := mustOpen(c, openLicence(3, march(6, 9)))
 	adoptLicence(c, 2, march(9, 0), halfTheTime...)
@@ -319,7 +319,7 @@ func TestABlankTimeOfReceiptOpensNoCase(t *testing.T) {
 	}
 }
 
-func TestABlankValueNamesNoTimerAndNoDocument(t *testing.T) {
+func TestBlankInputNamedAfterTimerOrDocumentIsIgnored(t *testing.T) {
 	c := VirtualCity(t)
 	for _, name := range []string{"visit", "form"} {
 		pass := engine.Command{Event: "pass", Actor: "an", Input: map[string]any{name: " "}}

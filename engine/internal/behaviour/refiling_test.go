@@ -180,7 +180,7 @@ func TestAnErasureNamesTheCopiesBeyondAReplacement(t *testing.T) {
 	}
 }
 
-func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
+func TestFileAlreadyInCaseOrPredecessorCountsAsUnchanged(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	withPlan := func() engine.Opening {
 		o := vendor.booth()
@@ -211,7 +211,7 @@ func TestAFileThatACaseOrItsPredecessorHasHadIsUnchanged(t *testing.T) {
 	k.CheckAudit()
 }
 
-func TestAFileThatAnotherOfficeSendsAgainIsUnchanged(t *testing.T) {
+func TestFileResentByAnotherOfficeCountsAsUnchanged(t *testing.T) {
 	c := emptyCity(t)
 	c.Load(officeFile("survey", "province"))
 	c.Load(officeFile("ward", "commune", `survey: ["survey:field"]`))

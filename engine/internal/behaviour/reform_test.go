@@ -168,7 +168,7 @@ func reform(db string) error {
 // The wards of a province merge overnight, and the machine fails at random moments.
 // Loaded again to the end, every case is there once, was moved once, and is held by
 // the unit that succeeded its own.
-func TestAReformSurvivesKill9(t *testing.T) {
+func TestProvinceWideMergerSurvivesKill9(t *testing.T) {
 	testenv.NeedFull(t)
 	for kind := range crashStores {
 		t.Run(kind, func(t *testing.T) { provinceOf(t, province{wards: 8, into: 2, cases: 160}).survives(t, kind) })

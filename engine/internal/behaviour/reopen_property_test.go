@@ -19,7 +19,7 @@ import (
 
 // Parent and children end and are reopened at random, and their messages are delivered late. In the end
 // they agree about each other, every moment is charged once, and the audit decides each entry again.
-func TestRelativesAgreeAfterAnyReopening(t *testing.T) {
+func TestParentAndChildrenStayConsistentAfterRandomReopenings(t *testing.T) {
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {
 		f := newCaseTree(t)

@@ -198,7 +198,7 @@ func TestACaseEndedByMistakeIsReopened(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestWhatCannotBeReopened(t *testing.T) {
+func TestReopeningIsRefusedForVoidedRefiledOrLongEndedCase(t *testing.T) {
 	c := licenceCity(t)
 	late, followed, voided := newLicence(c), newLicence(c), newLicence(c)
 	expect(c, "", voided, because(engine.Void, "chi", march(2, 10)))
@@ -263,7 +263,7 @@ func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAReopenedCaseMeetsTheRegisterOfToday(t *testing.T) {
+func TestReopenedCaseUsesCurrentConfiguration(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	due := c.Row("ward", id).DeclaredTimer("legal").Due
@@ -277,7 +277,7 @@ func TestAReopenedCaseMeetsTheRegisterOfToday(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
+func TestCaseReceivedOnPaperIsTimedFromStatedReceipt(t *testing.T) {
 	c := licenceCity(t)
 	o := openLicence(3, march(11, 9))
 	o.ID, o.Received = "outage", "2026-03-04T09:00"
@@ -321,7 +321,7 @@ func TestACaseTakenOnPaperCountsFromThen(t *testing.T) {
 
 // A holder who overruns a step by days cannot blame a gap of a minute, but a limit that runs out
 // in the gap counts against whoever ended the case.
-func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
+func TestGapBeforeReopeningExcusesOnlyDelayItCaused(t *testing.T) {
 	for unit, reopenedAt := range map[string]time.Time{"office": march(2, 10).Add(time.Minute), "desk": march(5, 9)} {
 		c := licenceCity(t)
 		id := newLicence(c)
@@ -346,7 +346,7 @@ func TestAGapExcusesOnlyWhatItCaused(t *testing.T) {
 
 // A request that still waits when the case ends must not be lost, or a late case could be made
 // punctual by finishing it before the head looks.
-func TestAnEarlierReceiptOutlastsTheEnding(t *testing.T) {
+func TestPendingEarlierReceiptSurvivesCaseEnding(t *testing.T) {
 	for _, ending := range [][]string{{"sign", "give"}, {"withdraw"}} {
 		c := licenceCity(t)
 		o := openLicence(3, march(11, 9))

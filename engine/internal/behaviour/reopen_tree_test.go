@@ -195,7 +195,7 @@ func TestAWaitingParentWaitsForAReopenedChild(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestARefusedParentReturnsOnlyIfItsHeadConfirms(t *testing.T) {
+func TestRefusedParentRollsBackOnlyIfHeadConfirms(t *testing.T) {
 	refused := func() caseTree {
 		f := newCaseTree(t)
 		f.inChild(1, "agree", march(3, 9))
@@ -229,7 +229,7 @@ func TestARefusedParentReturnsOnlyIfItsHeadConfirms(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
+func TestRollbackCancelsLaterTransitionsSlipsAndChildren(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "agree", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
@@ -262,7 +262,7 @@ func TestAReturnCancelsLaterMovesSlipsAndChildren(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
+func TestParentProceedsWithCaveatWhileRollbackIsPending(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "agree", march(2, 10))
 	f.inChild(1, "agree", march(2, 10))
@@ -285,7 +285,7 @@ func TestAParentGoesOnInDoubtAndItsRequestStays(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestNoConditionIsDecidedOnAnAnswerInDoubt(t *testing.T) {
+func TestNoGuardIsDecidedOnAnswerWithPendingRollback(t *testing.T) {
 	f := newCaseTree(t, "after: all children, to: collect", `after: all children, choose: [{when: "outcomes.all(o, o == 'done')", to: collect}, {to: refused}]`)
 	f.inChild(0, "agree", march(2, 10))
 	f.inChild(1, "agree", march(2, 10))
@@ -319,7 +319,7 @@ func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
 }
 
 // The head is asked only once the request before has been answered.
-func TestAReturnWaitsForAnotherRequest(t *testing.T) {
+func TestRollbackWaitsForEarlierConfirmationRequest(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "agree", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
@@ -369,7 +369,7 @@ func TestSilenceWhileAChildWasClosedIsNoAnswer(t *testing.T) {
 }
 
 // A return restores values from before an erasure and dues from before a closure, and must undo neither.
-func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
+func TestRollbackKeepsErasuresAndCalendarChanges(t *testing.T) {
 	f := newCaseTree(t, "ground: {type: string,", "ground: {type: string, personal: true,")
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
@@ -387,7 +387,7 @@ func TestAReturnKeepsErasuresAndTheCalendar(t *testing.T) {
 }
 
 // Several messages of one case wait to be delivered. The case tree ends the same, whichever of them fails once.
-func TestAMessageWaitsForAFailedOneOfItsCase(t *testing.T) {
+func TestMessageWaitsForEarlierFailedMessageOfSameCase(t *testing.T) {
 	var now time.Time // a command without a time delivers nothing
 	stories := map[string]func(f *caseTree){
 		"opened and withdrawn": func(f *caseTree) {

@@ -172,7 +172,7 @@ func checkAsOnANewNode(c *City, id string) {
 	}
 }
 
-func TestAKeptJournalFollowsAnotherNode(t *testing.T) {
+func TestCachedJournalPicksUpWritesOfAnotherNode(t *testing.T) {
 	s := memory.New(memory.Config{Virtual: true})
 	seen := storetest.NewFaulty(s)
 	c := NewCity(t, seen, nil)
@@ -197,7 +197,7 @@ func TestAKeptJournalFollowsAnotherNode(t *testing.T) {
 }
 
 // The store loses the last entries of a case, and another node writes others in their place.
-func TestAKeptJournalDoesNotSurviveARollback(t *testing.T) {
+func TestCachedJournalIsDiscardedAfterDatabaseRollback(t *testing.T) {
 	for name, pairs := range map[string]int{"shorter": 1, "as long": 2, "longer": 3} {
 		t.Run(name, func(t *testing.T) {
 			writer := VirtualCity(t)

@@ -23,7 +23,7 @@ import (
 
 // Everyone tries every operation on themselves, a colleague, a subordinate and another
 // district. Exactly the operations in the table succeed.
-func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
+func TestOnlyOperationsInPermissionTableSucceed(t *testing.T) {
 	c := StaffedCity(t)
 	people := []struct {
 		district, officer string
@@ -71,7 +71,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 }
 
 // An operation on all districts requires an administrator of each.
-func TestWhatConcernsAllDistricts(t *testing.T) {
+func TestCrossDistrictOperationRequiresAdministratorOfEach(t *testing.T) {
 	c := StaffedCity(t)
 	gam := c.AsOfficer("ward", "gam")
 	if err := gam.Can(t.Context(), auth.OpProcedurePublish, ""); !errors.Is(err, errs.ErrDenied) {
@@ -82,7 +82,7 @@ func TestWhatConcernsAllDistricts(t *testing.T) {
 }
 
 // Every operation has a row, and every row admits someone.
-func TestEveryOperationHasItsRow(t *testing.T) {
+func TestEveryOperationHasRowInPermissionTable(t *testing.T) {
 	var rows []string
 	for _, r := range auth.Rights {
 		rows = append(rows, string(r.Operation))
@@ -115,7 +115,7 @@ func TestEveryOperationHasItsRow(t *testing.T) {
 	}
 }
 
-func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
+func TestOnlyUnitsOfCaseCanReadPersonalValues(t *testing.T) {
 	c := StaffedCity(t)
 	open := func(name string) string {
 		o := PermitOpening("")
@@ -159,7 +159,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 }
 
 // A move that was taken back opens nothing, not even to a client for the minutes in between.
-func TestAMoveTakenBackOpensNoValues(t *testing.T) {
+func TestTakenBackTransitionGrantsNoAccessToValues(t *testing.T) {
 	c := StaffedCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "pass", "an", Monday.Add(time.Minute))
@@ -188,7 +188,7 @@ func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
 	}
 }
 
-func TestWhoOpenedACaseCanBeKeptFromAMove(t *testing.T) {
+func TestSeparationOfDutiesCanBarOpenerFromTransition(t *testing.T) {
 	c := StaffedCity(t)
 	strict := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "Pass, to: sign", "Pass, not_by: [open], to: sign")
 	_, err := admin.For(c.Client).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(strict)})

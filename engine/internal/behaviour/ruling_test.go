@@ -48,7 +48,7 @@ func isRefusedWith(err error, code casefile.Code) bool {
 	return ok && refused.Detail.Code == code
 }
 
-func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
+func TestRulingSurvivesReopeningAndErasureOfItsReason(t *testing.T) {
 	l := newLed(t)
 	l.MustDo(l.id, "withdraw", "an", time.Time{})
 	ruled, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("held_by", "an"))
@@ -67,7 +67,7 @@ func TestARulingOutlivesAReopeningAndItsReason(t *testing.T) {
 	}
 }
 
-func TestARulingWithoutAnEndIsRefusedInWords(t *testing.T) {
+func TestRulingWithoutEndTimeIsRefusedWithExplanation(t *testing.T) {
 	l := newLed(t)
 
 	_, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("to", ""))
@@ -139,7 +139,7 @@ func TestARulingIsCheckedAgainAfterARace(t *testing.T) {
 	}
 }
 
-func TestARetryOfARulingNeedsNoRight(t *testing.T) {
+func TestRetryOfRulingIsReplayedAfterCallerLosesRight(t *testing.T) {
 	l := newLed(t)
 	cmd := ruleOnTuesday()
 	cmd.ID = "note-7"
@@ -167,14 +167,14 @@ func openPermitFrom(t *testing.T, files func(name string) ([]byte, error)) (*Cit
 	return c, id
 }
 
-func TestOnlyAReaderRulesInAConfidentialCase(t *testing.T) {
+func TestOnlyReaderCanMakeRulingInConfidentialCase(t *testing.T) {
 	c, id := openPermitFrom(t, confidentialFile)
 	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the chair, who is no reader: %v", err)
 	}
 }
 
-func TestAMoveMayBeCalledRule(t *testing.T) {
+func TestTransitionNamedRuleOverridesBuiltin(t *testing.T) {
 	c, id := openPermitFrom(t, func(name string) ([]byte, error) {
 		text, err := ProcedureFile(name)
 		return bytes.Replace(text, []byte("      pass:"), []byte("      rule: {title: Phân xử | Rule}\n      pass:"), 1), err

@@ -67,7 +67,7 @@ func TestANewTimerWakesTheSweeper(t *testing.T) {
 	})
 }
 
-func TestOneCasesFaultStopsNoOther(t *testing.T) {
+func TestFailureInOneCaseDoesNotBlockOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := VirtualCity(t)
 		broken := c.Open("").Case
@@ -153,7 +153,7 @@ func (w *corruptCaseStore) Due(ctx context.Context, district string, after store
 	return due, next, more, err
 }
 
-func TestADistrictsFaultStopsNoOther(t *testing.T) {
+func TestFailureInOneDistrictDoesNotBlockOthers(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	// Nobody can hold a case at the desk any more: it is bound to an office
@@ -172,7 +172,7 @@ func TestADistrictsFaultStopsNoOther(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
+func TestRunResumesAfterStoreOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		f := storetest.NewFaulty(memory.New(memory.Config{}))
@@ -193,7 +193,7 @@ func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
 	})
 }
 
-func TestConfigIsChecked(t *testing.T) {
+func TestInvalidConfigAndOpeningsAreRefused(t *testing.T) {
 	if _, err := engine.Open(t.Context(), engine.Config{}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("no store: %v", err)
 	}
@@ -221,7 +221,7 @@ func TestConfigIsChecked(t *testing.T) {
 
 // A sweeper that would sleep until noon finds at 11:06 what was set at 11:00 to
 // fall due at 11:05.
-func TestPlanningDoesNotRaceTheSweep(t *testing.T) {
+func TestSweeperFindsTimerSetWhileItPlansItsSleep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday.Add(2 * time.Hour))) // 11:00
 		files := map[string]string{"waits": strings.Replace(waits, "within: 1 working day", "within: 5 minutes", 1)}

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestASampleCanBeDrawnAgainAndNotSteered(t *testing.T) {
+func TestAuditSampleIsReproducibleAndCannotBeManipulated(t *testing.T) {
 	c, ctx := StaffedCity(t), t.Context()
 	var want, ids []string
 	for i := range 30 {

@@ -24,7 +24,7 @@ import (
 
 // A name shared by more cases than are read at a time finds all of them, in every order,
 // whether or not their summaries are current, now and as of a past instant.
-func TestACommonNameFindsEveryCase(t *testing.T) {
+func TestSearchByCommonNameFindsEveryCaseAcrossPages(t *testing.T) {
 	testenv.NeedFull(t)
 	c := VirtualCity(t)
 	var ids []string

@@ -159,7 +159,7 @@ func (l *lossyStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 
 // One engine opens and claims a case, and then the other reads it. The calls do not overlap, so the read must show
 // the claim, and a fault that hides the claim is observed in every run.
-func TestNoOrderExplainsAFaultyStore(t *testing.T) {
+func TestLinearizabilityCheckRejectsFaultyStore(t *testing.T) {
 	for name, diag := range map[string]struct{ lags, drops bool }{
 		"no fault":                         {},
 		"reads that lag behind":            {lags: true},
@@ -192,7 +192,7 @@ func TestNoOrderExplainsAFaultyStore(t *testing.T) {
 
 // A call without an answer may take effect later, or never, but not twice and
 // not in between; one with an answer took effect before it got it.
-func TestTheModelOfADesk(t *testing.T) {
+func TestLinearizabilityModelAcceptsOnlyValidHistories(t *testing.T) {
 	opened := call(1, 2, modelCall{event: wantOpen, command: "c"}, modelResult{kind: gotEntry, seq: 1})
 	claim := modelCall{event: engine.Claim, command: "k", actor: "an"}
 	lost := call(3, math.MaxInt64, claim, modelResult{kind: gotUnknown})

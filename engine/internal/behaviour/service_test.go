@@ -86,7 +86,7 @@ func isAboutPosition(line string) bool {
 }
 
 // Whatever a service asks about cases that are not its own, the answer is the same as if there were none.
-func TestOtherCasesDoNotExistForAService(t *testing.T) {
+func TestServiceCannotDetectCasesOutsideItsScope(t *testing.T) {
 	t.Parallel()
 	elsewhere, trusted := portal, portal
 	elsewhere.Procedures, trusted.ForHeads = []string{"certified-copy"}, true
@@ -120,7 +120,7 @@ func TestOtherCasesDoNotExistForAService(t *testing.T) {
 }
 
 // The officers write markers all over an applicant's own case. No answer shows one, or names them.
-func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
+func TestApplicantSeesNoInternalDataOrOfficerNames(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, false)
 	pat, binh := login(p.City, portal, "pat"), p.AsOfficer("ward", "binh")
@@ -159,7 +159,7 @@ func TestAnApplicantSeesNothingOfTheOffice(t *testing.T) {
 	}
 }
 
-func TestApplicantsOfAServiceAreApart(t *testing.T) {
+func TestApplicantsOfServiceAreIsolatedFromEachOther(t *testing.T) {
 	ctx := t.Context()
 	p := newProbed(t, binhOfTheWard, false)
 	rival := portal
@@ -228,7 +228,7 @@ func TestAnErasedApplicantNoLongerOwnsTheCase(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestOnlyTheUploaderHandsAFileIn(t *testing.T) {
+func TestOnlyUploaderCanSubmitUploadedFile(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	rival := portal
 	rival.Name = "rival"
@@ -280,7 +280,7 @@ var withDecision = strings.NewReplacer(
   sign:
 `)
 
-func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
+func TestApplicantCanReadDecisionButNothingInternal(t *testing.T) {
 	ctx := t.Context()
 	config := engine.Config{
 		Store:       memory.New(memory.Config{Virtual: true}),
@@ -323,7 +323,7 @@ func TestAnApplicantGetsTheDecisionAndNoMore(t *testing.T) {
 	}
 }
 
-func TestAServiceCannotSignForItself(t *testing.T) {
+func TestServiceCannotActOrSignBeyondItsGrant(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	trusted, narrow := portal, portal
 	trusted.ForHeads, narrow.ForOfficers, narrow.ForApplicants = true, false, false
@@ -370,7 +370,7 @@ func TestAServiceCannotSignForItself(t *testing.T) {
 }
 
 // The officers of a ward that continues the service's district were never entrusted to it.
-func TestAServiceDoesNotFollowAMerger(t *testing.T) {
+func TestServiceGainsNoAccessThroughDistrictMerger(t *testing.T) {
 	c := StaffedCity(t)
 	Must(t, through(c, portal, "binh").Can(t.Context(), auth.OpCaseList, ""))
 	c.Load(Replaced(StaffedWard, "district: ward", "district: town\ncontinues: ward"))

@@ -221,7 +221,7 @@ func birthCity(t *testing.T) (c *City, register func(parent string, at time.Time
 	}
 }
 
-func TestAChildThatBothParentsRegisterIsShownAndVoidedAsADuplicate(t *testing.T) {
+func TestBirthFiledByBothParentsIsShownAndVoidedAsDuplicate(t *testing.T) {
 	c, register := birthCity(t)
 	father := register("Hồ Văn Lực", Monday)
 	mother := register("Lê Thị Mận", Monday.Add(10*time.Minute))
@@ -338,7 +338,7 @@ func checkSilentOn(t *testing.T, hidden engine.Result, what string, shown any) {
 	}
 }
 
-func TestTheSearchStaysWithinItsDistrict(t *testing.T) {
+func TestSimilarCaseSearchStaysWithinDistrict(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	k.refusedInEast()
 
@@ -472,7 +472,7 @@ func TestAConfidentialCaseIsShownOnlyToItsReadersAndNeverRecorded(t *testing.T) 
 	checkSilentOn(t, secret, "the journal", entryOf(second).Opening)
 }
 
-func TestAFailedSearchOpensNoCaseAndAsksForARetry(t *testing.T) {
+func TestFailedSimilarCaseSearchOpensNoCaseAndAsksForRetry(t *testing.T) {
 	for _, op := range []string{"Search", "Rows", "Private", "Load"} {
 		t.Run(op, func(t *testing.T) {
 			k := newBooths(t, boothProcedure)

@@ -197,7 +197,7 @@ func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
 }
 
 // What an event says depends neither on when it is delivered, nor on what the engine has cached.
-func TestAnEventIsTheSameAtEveryDelivery(t *testing.T) {
+func TestEventIsIdenticalOnEveryDelivery(t *testing.T) {
 	c := VirtualCity(t)
 	first, second := c.Subscribe("first", nil), c.Subscribe("second", nil)
 	AnotherNode(t, c.Store, nil).Subscribe("late", nil)
@@ -279,7 +279,7 @@ func TestAHungHandlerHoldsUpOnlyItsCase(t *testing.T) {
 }
 
 // The work of a handler's goroutine goes on elsewhere, and only there, whatever becomes of that goroutine.
-func TestAnAbandonedHandlerIsNotHeardAgain(t *testing.T) {
+func TestAbandonedHandlersLateResultIsIgnored(t *testing.T) {
 	for name, misbehave := range map[string]func(){
 		"returns late":       func() { time.Sleep(engine.DefaultHandlerTimeout + 3*time.Second) },
 		"panics late":        func() { time.Sleep(engine.DefaultHandlerTimeout + 3*time.Second); panic("late") },
@@ -312,7 +312,7 @@ func TestAnAbandonedHandlerIsNotHeardAgain(t *testing.T) {
 }
 
 // The engine that holds a district's lease need not have the subscription, and any engine may ask for a retry.
-func TestEnginesShareASubscription(t *testing.T) {
+func TestSeveralEnginesCanShareOneSubscription(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		server := liveCity(t, NewCity(t, memory.New(memory.Config{}), nil).Store)
@@ -484,7 +484,7 @@ func (s *requestCounter) Item(ctx context.Context, kind, district, name string) 
 	return s.Store.Item(ctx, kind, district, name)
 }
 
-func TestManyParkedCasesAreSearchedOnce(t *testing.T) {
+func TestRetryOfManyParkedCasesBatchesItsLookups(t *testing.T) {
 	s := &requestCounter{Store: VirtualCity(t).Store}
 	c, isDown := AnotherNode(t, s, nil), true
 	b := c.Subscribe("mail", func(context.Context, view.Event) error {

@@ -31,7 +31,7 @@ var treatmentsOfATransfer = map[string]string{
 		"Notified",
 }
 
-func TestATransferHasATreatmentForEveryField(t *testing.T) {
+func TestTransferDefinesHandlingOfEveryCaseField(t *testing.T) {
 	var listed, fields []string
 	for _, names := range treatmentsOfATransfer {
 		listed = append(listed, strings.Fields(names)...)
@@ -223,7 +223,7 @@ func TestTheReasonOfATransferIsForTheReceivingOffice(t *testing.T) {
 	})
 }
 
-func TestNothingIsErasedFromACaseOnItsWay(t *testing.T) {
+func TestErasureIsRefusedWhileTransferIsPending(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		k.arrivals.intercept = func(*journal.Entry) error { return store.ErrUnavailable }
 		first := k.open("east", k.upload("the only scan"))
@@ -266,7 +266,7 @@ func TestTheAuditChecksAnOriginAgainstTheOtherDistrict(t *testing.T) {
 	}
 }
 
-func TestARefilingLinksFromTheIssueOfARefusal(t *testing.T) {
+func TestRefilingChainLinksFromIssueOfRefusalNotCollection(t *testing.T) {
 	withHandOver := strings.NewReplacer(
 		"issues: refusal, to: refused", "issues: refusal, to: collect",
 		"  done:", `  collect:

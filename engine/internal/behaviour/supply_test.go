@@ -158,7 +158,7 @@ func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 	}
 }
 
-func TestEverySpellingOfANumberOpensTheReceiptAndSharesItsLimit(t *testing.T) {
+func TestEverySpellingOfCaseNumberOpensReceiptAndSharesRateLimit(t *testing.T) {
 	c := VirtualCity(t)
 	receipt, err := c.ReceiptCode(t.Context(), c.Open("").Case)
 	Must(t, err)

@@ -40,7 +40,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
+func TestOpenCaseShowsDueDateOrWhatItWaitsFor(t *testing.T) {
 	c := OpenCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
 		Procedures: func(string) ([]byte, error) { return []byte(waits), nil }})
 	district := strings.Replace(Ward, "roles:\n  desk: [desk]\n  boss: [office]\n  police: [\"police:hq\"]", "roles: {desk: [desk, office]}", 1)

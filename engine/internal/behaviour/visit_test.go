@@ -36,7 +36,7 @@ func storedSummaries(c *City, district string) []store.Summary {
 }
 
 // A district's only work at night is the daily renewal of its open cases, whenever they were last changed.
-func TestANightTakesOneVisitOrNone(t *testing.T) {
+func TestSchedulerVisitsIdleDistrictAtMostOncePerNight(t *testing.T) {
 	for name, test := range map[string]struct {
 		endsCases bool
 		want      []time.Time
@@ -159,7 +159,7 @@ func endedCaseAndCorrection(t *testing.T, s store.Store) (*City, store.Summary) 
 	return c, old
 }
 
-func TestTheNextProcessCompletesAFailedRenewal(t *testing.T) {
+func TestNextProcessCompletesFailedSummaryRenewal(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c, old := endedCaseAndCorrection(t, s)
 	s.Inject(storetest.Fault{Op: "Load", Call: 1})

@@ -40,7 +40,7 @@ func taskCity(t *testing.T) *City {
 
 var found = engine.Command{Event: "found", Input: map[string]any{"size": "7"}}
 
-func TestAProgramDoesItsStep(t *testing.T) {
+func TestWorkerCompletesAutomatedStep(t *testing.T) {
 	for name, permit := range map[string]string{"plain": ProcedureTexts["permit"], "confidential": ConfidentialPermit} {
 		t.Run(name, func(t *testing.T) {
 			c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, withTask.Replace(permit)), t.Context()
@@ -85,7 +85,7 @@ func TestAProgramDoesItsStep(t *testing.T) {
 	}
 }
 
-func TestAFailingProgramRunsOutOfTimeAndAccusesNobody(t *testing.T) {
+func TestFailingWorkerRunsOutOfTimeWithoutBlamingOfficers(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	var ids []string
 	Must(t, c.Work(ctx, "registry", func(_ context.Context, c view.CaseDetail) (engine.Command, error) {
@@ -197,7 +197,7 @@ func TestAWorkerWithASlowClockLosesNoTask(t *testing.T) {
 	}
 }
 
-func TestAProgramIsOvertaken(t *testing.T) {
+func TestWorkerResultIsDiscardedIfCaseChangedMeanwhile(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	noted, withdrawn := c.Open("").Case, c.Open("").Case
 	runs := map[string]int{}
@@ -221,7 +221,7 @@ func TestAProgramIsOvertaken(t *testing.T) {
 	}
 }
 
-func TestAMoveCanForbidTakingItBack(t *testing.T) {
+func TestTransitionCanForbidTakeBack(t *testing.T) {
 	c := taskCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "charge", "an", Monday)
@@ -233,14 +233,14 @@ func TestAMoveCanForbidTakingItBack(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAWorkerNeedsItsTask(t *testing.T) {
+func TestWorkRejectsUnknownTaskName(t *testing.T) {
 	err := taskCity(t).Work(t.Context(), "regsitry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, nil })
 	if !errors.Is(err, errs.ErrNotFound) || !strings.Contains(err.Error(), "registry") {
 		t.Errorf("a mistyped task: %v", err)
 	}
 }
 
-func TestALaterSuccessEndsAWorkersDeadLetter(t *testing.T) {
+func TestLaterSuccessClearsWorkersDeadLetter(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	var answer error = &errs.RejectedError{Err: errors.New("no such person")}
 	Must(t, c.Work(ctx, "registry", func(context.Context, view.CaseDetail) (engine.Command, error) { return found, answer }))

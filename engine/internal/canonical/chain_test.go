@@ -46,7 +46,7 @@ func verify(links []canonical.Link) error {
 	return nil
 }
 
-func TestAWholeChainIsAccepted(t *testing.T) {
+func TestIntactHashChainIsAccepted(t *testing.T) {
 	if err := verify(chain(20)); err != nil {
 		t.Error(err)
 	}
@@ -54,7 +54,7 @@ func TestAWholeChainIsAccepted(t *testing.T) {
 
 // Every bit flipped in any link, and every link dropped, doubled or swapped, is
 // found, at the link where it is.
-func TestEveryChangeIsNamed(t *testing.T) {
+func TestEveryHashChainAlterationIsReportedAtItsLink(t *testing.T) {
 	const n = 5
 	expect := func(what string, links []canonical.Link, seq int64) {
 		t.Helper()
@@ -94,7 +94,7 @@ func TestEveryChangeIsNamed(t *testing.T) {
 	expect("a first link that follows something", links, 1)
 }
 
-func TestCommitmentsKeepSaltNameAndValueApart(t *testing.T) {
+func TestCommitmentSeparatesSaltNameAndValue(t *testing.T) {
 	seen := map[[32]byte]string{}
 	for _, c := range []struct {
 		salt  byte

@@ -22,7 +22,7 @@ import (
 func init() { testenv.FixProperties(20) }
 
 // Groups inside a list, empty ones too, and an optional group: a frame by hand.
-func TestGroups(t *testing.T) {
+func TestGroupsEncodeToExpectedBytesAndReadBack(t *testing.T) {
 	w := canonical.NewWriter(nil)
 	w.Bool(5, false)
 	m := w.Begin(7)
@@ -56,7 +56,7 @@ func TestGroups(t *testing.T) {
 	}
 }
 
-func TestCommitmentVector(t *testing.T) {
+func TestCommitMatchesKnownVector(t *testing.T) {
 	sum := canonical.Commit([32]byte{1}, "reason", []byte("x"))
 	if got, want := hex.EncodeToString(sum[:]), "8457bd6da796054f5c7d122a9c34a7b6498d2c7f27fbcb784c51e0db45c88a64"; got != want {
 		t.Errorf("commitment %s, want %s", got, want)
@@ -219,7 +219,7 @@ func TestReadingAllocatesOnce(t *testing.T) {
 }
 
 // What was read does not change when the buffer is used again.
-func TestTextsKeepNoPartOfTheBytes(t *testing.T) {
+func TestDecodedStringsDoNotAliasInputBuffer(t *testing.T) {
 	b := write(content{Text: "Ký", Items: []string{"a", "b"}, Note: "ghi chú"})
 	want, _ := read(slices.Clone(b))
 	got, err := read(b)

@@ -102,7 +102,7 @@ func signed(t interface{ Fatalf(string, ...any) }, b []byte) *big.Int {
 	return v
 }
 
-func TestASecondReaderAgrees(t *testing.T) {
+func TestIndependentReaderDecodesWhatWriterWrote(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := contents().Draw(t, "content")
 		if len(want.Items) == 0 {
@@ -117,7 +117,7 @@ func TestASecondReaderAgrees(t *testing.T) {
 // The vectors freeze the format: a change of these bytes breaks every
 // journal. Each line of the file is a name, the SHA-256 of the frame, and the
 // frame.
-func TestVectors(t *testing.T) {
+func TestFrameEncodingMatchesFrozenVectors(t *testing.T) {
 	frames := map[string]content{
 		"nothing":              {},
 		"text":                 {Text: "moved"},

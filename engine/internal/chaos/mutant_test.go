@@ -55,7 +55,7 @@ var mutants = []struct {
 
 // Nodes that use their own fast clocks fire timers early. Here the missing guard is the
 // engine's.
-func TestNodesNoticeAClockThatIsGoneBy(t *testing.T) {
+func TestNodesNoticeTimersFiredEarlyByFastLocalClock(t *testing.T) {
 	s := short(t, pgtest.OwnCluster(t), 1)
 	s.lasts, s.blind, s.deck = 6*time.Second, true, []string{"fast clock"}
 	broken, err := s.run(t.Context())

@@ -102,7 +102,7 @@ func TestFoldGivesTheLastFile(t *testing.T) {
 	})
 }
 
-func TestACalendarHoldsFromAfterItsRecord(t *testing.T) {
+func TestCalendarTakesEffectJustAfterItsRecord(t *testing.T) {
 	one, two := plain(t, "1"), plain(t, "2", calendar.DateOf(2026, 5, 4))
 	s, _ := load(t, &configlog.State{District: "d"}, file(1, 1), one, start)
 	s, _ = load(t, s, file(1, 1), two, start.Add(time.Hour))
@@ -122,7 +122,7 @@ func TestACalendarHoldsFromAfterItsRecord(t *testing.T) {
 	}
 }
 
-func TestFirstCorrectedDay(t *testing.T) {
+func TestFirstCorrectedDayIgnoresClosuresAnnouncedInAdvance(t *testing.T) {
 	may4, may5 := calendar.DateOf(2026, 5, 4), calendar.DateOf(2026, 5, 5)
 	ahead, afterwards := plain(t, "2", may5), plain(t, "3", may4, may5)
 	first, _ := load(t, &configlog.State{District: "d"}, file(1, 1), plain(t, "1"), start)
@@ -139,7 +139,7 @@ func TestFirstCorrectedDay(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeLoadedIsRefused(t *testing.T) {
+func TestInvalidLoadIsRefused(t *testing.T) {
 	s, _ := load(t, &configlog.State{District: "d"}, file(1, 1), plain(t, "1"), start)
 	if _, err := s.RecordsForFile(file(2, 1), plain(t, "1"), nil, configlog.CommandLine, start.Add(-1)); !errors.Is(err, configlog.ErrBackdated) {
 		t.Errorf("in the past: %v", err)
@@ -175,7 +175,7 @@ func named(t *testing.T, what string, records []configlog.Record, seq int64) {
 }
 
 // Every alteration of a stored record is reported at that record.
-func TestAlteredRegistersAreNamed(t *testing.T) {
+func TestAlteredConfigLogRecordIsReportedAtItsPosition(t *testing.T) {
 	for name, alter := range map[string]func([]configlog.Record) ([]configlog.Record, int64){
 		"dropped":          func(r []configlog.Record) ([]configlog.Record, int64) { return append(r[:1:1], r[2:]...), 2 },
 		"swapped":          func(r []configlog.Record) ([]configlog.Record, int64) { r[1], r[2] = r[2], r[1]; return r, 2 },
@@ -212,7 +212,7 @@ func TestAlteredRegistersAreNamed(t *testing.T) {
 
 // An invalid record with valid bytes and hash is reported, even if a later one of the
 // same instant corrects it.
-func TestSealedNonsenseIsNamed(t *testing.T) {
+func TestInvalidRecordWithValidHashIsReported(t *testing.T) {
 	for name, c := range map[string]struct {
 		seq   int64
 		alter func(*configlog.Record)
@@ -241,7 +241,7 @@ func TestSealedNonsenseIsNamed(t *testing.T) {
 	}
 }
 
-func TestDecodeGivesWhatWasSealed(t *testing.T) {
+func TestDecodeReturnsEncodedRecord(t *testing.T) {
 	_, records := load(t, &configlog.State{District: "d"}, file(2, 1), plain(t, "1"), start)
 	for _, r := range records {
 		got, err := configlog.Decode(r.Bytes)

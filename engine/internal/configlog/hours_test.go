@@ -13,7 +13,7 @@ import (
 func init() { testenv.FixProperties(20) }
 
 // After any changes, each day has the hours that a clerk gets who writes each change over the days from its first on.
-func TestChangedHoursEqualAWallCalendar(t *testing.T) {
+func TestChangedOfficeHoursMatchNaiveModel(t *testing.T) {
 	const days = 20
 	first := calendar.DateOf(2026, 5, 4)
 	everyDay, _ := calendar.ParseWeekdays("mon-sun")

@@ -47,7 +47,7 @@ func (c *career) step(what string) {
 	}
 }
 
-func TestNameAt(t *testing.T) {
+func TestNameAtReturnsOfficersNameAtGivenTime(t *testing.T) {
 	for _, test := range []struct{ steps, want []string }{
 		{[]string{"join", "A", "B", "C"}, []string{"A", "A", "B", "C"}},
 		{[]string{"join", "A", "leave", "join", "B"}, []string{"A", "A", "A", "A", "B"}},
@@ -82,7 +82,7 @@ func TestCommitmentCoversEarlierNames(t *testing.T) {
 	}
 }
 
-func TestAFieldCannotStandInForTheEarlierNames(t *testing.T) {
+func TestCraftedFieldCannotForgeCommitmentToEarlierNames(t *testing.T) {
 	first := Name{Person: organisation.Person{Name: "An"}}
 	second := Name{Person: organisation.Person{Name: "Bình"}, Earlier: []Name{first}}
 	for _, person := range []organisation.Person{

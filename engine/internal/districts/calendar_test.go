@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
-func TestUnreadableOverridesAreDamageAndNotAnOutage(t *testing.T) {
+func TestUnreadableCalendarOverridesAreReportedAsDamageNotOutage(t *testing.T) {
 	_, err := overridesOf(new(configlog.State)) // its overrides are an empty text, which is not JSON
 	if !errors.Is(err, errs.ErrCorrupt) {
 		t.Errorf("got %v, want an ErrCorrupt", err)

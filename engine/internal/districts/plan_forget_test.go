@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-func TestForgettingErasesTheListedNameFromAnOldPlan(t *testing.T) {
+func TestErasingOfficerRemovesListedNameFromOldPlan(t *testing.T) {
 	plan := Plan{Changes: []i18n.Text{
 		i18n.Verbatim("name of Lê Bình in lists: «Bình một cửa»"),
 		i18n.Verbatim("login changed for Lê Bình"),

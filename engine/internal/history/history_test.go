@@ -194,7 +194,7 @@ func last(line []history.HoldingPeriod, seq int64) (who string) {
 
 // A case is settled where it only awaits collection, but not where the applicant's
 // answer gives an office more work.
-func TestWhereACaseHasItsResult(t *testing.T) {
+func TestCaseIsResolvedOnlyWhenNoOfficeOwesWork(t *testing.T) {
 	collected := 0
 	for _, name := range procedures.Names() {
 		text, err := procedures.Load(name)

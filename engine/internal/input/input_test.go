@@ -26,7 +26,7 @@ func read(t *testing.T, value any) Input {
 	return in
 }
 
-func TestEveryWayToWriteAValueGivesItsText(t *testing.T) {
+func TestEveryValueRepresentationGivesCanonicalText(t *testing.T) {
 	type colour string
 	for want, values := range map[string][]any{
 		"2":          {2, "2", int8(2), uint64(2), 2.0, json.Number("2"), []int{2}, []any{nil, "2", " "}},
@@ -52,7 +52,7 @@ func TestAnEmptyValueIsAbsent(t *testing.T) {
 	}
 }
 
-func TestAValueThatCannotBeReadHasAFault(t *testing.T) {
+func TestUnreadableValueGivesFieldError(t *testing.T) {
 	for _, value := range []any{
 		map[string]any{}, []any{"a", []any{"b"}}, []byte("%PDF"), struct{}{}, new(2), math.NaN(), math.Inf(1),
 		make([]string, maxElements+1),

@@ -61,7 +61,7 @@ func TestEveryStoredKindHasATable(t *testing.T) {
 	}
 }
 
-func TestATableNeedsBothRulesAndAKindOfItsOwn(t *testing.T) {
+func TestDeclareRequiresCopyRuleErasureRuleAndUniqueKind(t *testing.T) {
 	for _, faulty := range []Table{{"new", 0, Nobody}, {"new", Never, 0}, {"plan", Never, Nobody}} {
 		func() {
 			defer func() {
@@ -94,7 +94,7 @@ func TestAnUnreadableItemIsCorrupt(t *testing.T) {
 	}
 }
 
-func TestWhatEachCopyContains(t *testing.T) {
+func TestBackupsAndAuditCopiesContainOnlyPermittedTables(t *testing.T) {
 	s := filled(t, "", "x")
 	copyOf := func(districts []string, forAudit bool) store.Items {
 		snapshot, err := ReadSnapshot(t.Context(), s, districts, forAudit)
@@ -125,7 +125,7 @@ func TestClearKeepsOneTableAndOtherDistricts(t *testing.T) {
 	}
 }
 
-func TestForgetOfficerFollowsTheRules(t *testing.T) {
+func TestEraseOfficerFollowsEachTablesErasureRule(t *testing.T) {
 	ctx, s := t.Context(), filled(t, "", "an", "binh")
 	before, inPlan := keys(t, s), false
 	erasers := map[Table]Eraser{Plan: func() (bool, error) { return inPlan, nil }, Alert: func() (bool, error) { return false, nil }}

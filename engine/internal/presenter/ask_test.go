@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-func TestAnApplicantIsToldOfEachCutOffOnce(t *testing.T) {
+func TestLimitTextForApplicantsMentionsEachCutOffOnce(t *testing.T) {
 	const afterThree = "; a case received after 15:00 counts as the next day's"
 	days := func(text string, cutOffHour int) procedure.GuardedLimit {
 		limit, err := calendar.ParseLimit(text + " working days")

@@ -14,7 +14,7 @@ import (
 )
 
 // A case keeps the forms that were in force when it was received.
-func TestAFormIsThatOfTheDayOfReceipt(t *testing.T) {
+func TestSlipUsesFormInForceOnDayOfReceipt(t *testing.T) {
 	for _, c := range []struct {
 		received calendar.Date
 		number   string

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestAWaitIsDrawnByWhatTheCaseWaitedFor(t *testing.T) {
+func TestTimelineSegmentKindDependsOnKindOfWait(t *testing.T) {
 	for wait, want := range map[procedure.WaitsFor]view.SegmentKind{
 		journal.WaitSuspended:       view.SegmentPaused,
 		procedure.WaitsForApplicant: view.SegmentPaused,
@@ -26,7 +26,7 @@ func TestAWaitIsDrawnByWhatTheCaseWaitedFor(t *testing.T) {
 	}
 }
 
-func TestARequestThatCouldNotBeOpenedWasNotRecalled(t *testing.T) {
+func TestUnopenedRequestIsShownAsNotTakenRatherThanRecalled(t *testing.T) {
 	for endState, want := range map[string]string{"": "Not taken", "recalled": "Recalled"} {
 		child := casefile.Child{
 			ID: "opinion", Procedure: "permit--fire", AtDesk: journal.OfficeUnbound,

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 )
 
-func TestOneApplicantHasOneHandle(t *testing.T) {
+func TestHandleIgnoresCaseSpacingAndUnicodeForm(t *testing.T) {
 	secret, name := []byte("secret"), "Nguyễn Thị Ánh, 001190012345"
 	want := record.Handle(secret, name)
 	for _, same := range []string{"  NGUYỄN THỊ  ÁNH, 001190012345\n", norm.NFD.String(name), norm.NFD.String("nguyễn thị ÁNH,\u00a0001190012345")} {
@@ -28,7 +28,7 @@ func TestOneApplicantHasOneHandle(t *testing.T) {
 	}
 }
 
-func TestANumberIsOneWord(t *testing.T) {
+func TestSearchWordsJoinsDigitGroupsOfNumber(t *testing.T) {
 	for text, want := range map[string]string{
 		"Lê Văn B, 001 190 012 345": "le van b 001190012345",
 		"+84 912.345 - 678":         "0912345678",

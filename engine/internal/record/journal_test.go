@@ -97,7 +97,7 @@ func TestDecodeAgreesWithFold(t *testing.T) {
 	}
 }
 
-func TestDamageNamesItsEntry(t *testing.T) {
+func TestCorruptErrorIdentifiesDamagedEntry(t *testing.T) {
 	without := func(i int) func(*store.Loaded) {
 		return func(s *store.Loaded) { s.Journal = slices.Delete(s.Journal, i, i+1) }
 	}
@@ -155,7 +155,7 @@ func TestDamageNamesItsEntry(t *testing.T) {
 	}
 }
 
-func TestResumeGivesWhatFoldGives(t *testing.T) {
+func TestResumeAgreesWithFold(t *testing.T) {
 	earlier := mustResume(t, nil, storedCase(t, 3, nil))
 	earlier.Entries = slices.Grow(earlier.Entries, 8) // room that two later folds must not share
 	if mustResume(t, earlier, storedCase(t, 3, nil)) != earlier {

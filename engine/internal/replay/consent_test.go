@@ -12,7 +12,7 @@ import (
 
 // The opening is forged to come from a case of another district. The audit always fails, but blames the consent only
 // where there was none.
-func TestTheAuditChecksWhoseCaseADistrictTook(t *testing.T) {
+func TestAuditChecksConsentToCaseFromAnotherDistrict(t *testing.T) {
 	const town = "language: 1\ndistrict: town\nprovince: delta\ncalendar: vietnam\nunits: {desk: {title: Desk}}\nroles: {}"
 	for name, x := range map[string]struct {
 		sender, consent string

@@ -179,7 +179,7 @@ func migrateTo(at time.Time, version int) step {
 	}}
 }
 
-func TestAProofHasEveryVersionOfItsCase(t *testing.T) {
+func TestProofIncludesEveryProcedureVersionOfItsCase(t *testing.T) {
 	w := beforeMigration(t)
 	w.play(step{"migrate", migrationTime, migrate})
 	doc, err := audit.For(w.engine.Operator()).Prove(t.Context(), id("a"), audit.ProofOptions{})

@@ -244,7 +244,7 @@ func caughtBy(v auditview.Audit) auditview.Check {
 
 // Every rewrite is caught, no honest history is accused, and without any one check some rewrite passes.
 // MOTCUA_REWRITES sets the number of rewrites.
-func TestRewritesOfSealedHistory(t *testing.T) {
+func TestAuditDetectsRewritesOfCheckpointedHistory(t *testing.T) {
 	testenv.NeedFull(t)
 	total, err := strconv.Atoi(cmp.Or(os.Getenv("MOTCUA_REWRITES"), "100"))
 	must(t, err)

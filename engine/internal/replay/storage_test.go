@@ -64,7 +64,7 @@ func TestForgedStorageIsCaught(t *testing.T) {
 
 // The case is received on Monday, and its first step is due on Tuesday. Nothing is written after Monday's copy, so that
 // copy matches Friday's seal.
-func TestAnOldCopyIsCountedAsOfTheNewestSeal(t *testing.T) {
+func TestOldCopyIsCountedAsOfNewestCheckpoint(t *testing.T) {
 	w := newWard(t, inMemory())
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "shelved"), fireTimers(monday), witness(monday))
 
@@ -96,7 +96,7 @@ func TestAnOldCopyIsCountedAsOfTheNewestSeal(t *testing.T) {
 }
 
 // Nothing shows what the ward did after Monday, so its step that was due on Tuesday may have been done in time.
-func TestASealOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
+func TestCheckpointOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
 	w := newWard(t, inMemory())
 	yardFile := strings.Replace(wardFile, "district: ward", "district: yard", 1)
 	w.play(load(monday.Add(-2*time.Hour), "an", yardFile), load(monday.Add(-time.Hour), "an", wardFile))

@@ -47,7 +47,7 @@ func wantDeclared(t *testing.T, names []string) {
 	}
 }
 
-func TestEverythingStoredHasAClass(t *testing.T) {
+func TestEveryColumnAndItemKindIsClassifiedForAudit(t *testing.T) {
 	t.Run("items", func(t *testing.T) {
 		source, err := os.ReadFile("../kv/tables.go")
 		must(t, err)
@@ -78,7 +78,7 @@ func TestEverythingStoredHasAClass(t *testing.T) {
 	})
 }
 
-func TestEveryItemSaysHowItAffectsTheRegister(t *testing.T) {
+func TestEveryItemKindDocumentsItsEffectOnConfigLog(t *testing.T) {
 	search := func(pattern, glob string) (matches [][]string) {
 		files, err := filepath.Glob(glob)
 		must(t, err)
@@ -113,7 +113,7 @@ func TestEveryItemSaysHowItAffectsTheRegister(t *testing.T) {
 	}
 }
 
-func TestTheGuidePrintsWhatIsNotProved(t *testing.T) {
+func TestGuideListsWhatAuditDoesNotProve(t *testing.T) {
 	guide, err := os.ReadFile("../../../cmd/motcua/docs/reference/audit-checks.md")
 	must(t, err)
 	_, unproved := readStored(t)

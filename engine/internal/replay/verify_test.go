@@ -95,7 +95,7 @@ func alteredFiles(t testing.TB, file []byte) map[string][]byte {
 	return all
 }
 
-func TestAProofHoldsAndNoAlteredOneDoes(t *testing.T) {
+func TestVerifyAcceptsProofAndRejectsEveryAlteration(t *testing.T) {
 	w, doc := proved(t)
 	file := marshal(t, doc)
 	v, err := audit.VerifyProof(file, w.checkpoints)
@@ -182,7 +182,7 @@ func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
 
 // The checker in Python was written from the guide alone, by somebody who had seen neither this code
 // nor a proof. The guide's example stays valid too, as every proof in a court's files must.
-func TestACheckerInAnotherLanguageAgrees(t *testing.T) {
+func TestIndependentPythonCheckerAgreesOnProofs(t *testing.T) {
 	testenv.NeedFull(t)
 	example, err := os.ReadFile("testdata/proof.json")
 	must(t, err)

@@ -19,7 +19,7 @@ const procedureSum = "%s %d %s\n"
 
 // A database refuses other rules for a version that it has published, so it could never adopt such a change.
 // A template or the compiler can change the rules too, without any edit of the procedure's file.
-func TestAShippedProcedureWithOtherRulesHasANewVersion(t *testing.T) {
+func TestShippedProcedureWithChangedRulesHasNewVersion(t *testing.T) {
 	shipped := shippedProcedures(t)
 	for _, release := range releases(t) {
 		sums, err := os.ReadFile(filepath.Join(release, "procedures.sum"))

@@ -33,9 +33,9 @@ const webhookURL = "https://portal.example/motcua"
 // scheduledDay is the start of 12 November 2026 in Viet Nam, when the scheduled file takes effect.
 var scheduledDay = time.Date(2026, 11, 11, 17, 0, 0, 0, time.UTC)
 
-// TestUpgrade migrates each fixture, replays it against its seals, reads all that it holds, and then
+// TestReleasedFixturesUpgradeReplayAndKeepWorking migrates each fixture, replays it against its seals, reads all that it holds, and then
 // carries on its work. The steps share one database and run in order.
-func TestUpgrade(t *testing.T) {
+func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 	forEachFixture(t, func(t *testing.T, f fixture) {
 		s := f.migrate(t, f.address)
 		must(t, f.replayUnchanged(t, s))

@@ -99,7 +99,7 @@ func unreachable(retryAfter time.Duration) func(post) error {
 	return func(post) error { return &errs.UnreachableError{Err: errors.New("busy"), RetryAfter: retryAfter} }
 }
 
-func TestNothingIsPostedBeforeTheTimeThatAReceiverNames(t *testing.T) {
+func TestDeliveryWaitsUntilRetryTimeGivenByReceiver(t *testing.T) {
 	r := &receiver{answer: unreachable(10 * time.Minute)}
 	c := postingCity(t, VirtualCity(t).Store, r)
 	addWebhook(c)
@@ -227,7 +227,7 @@ func TestAWebhookIsSuspendedWhenItsAuthorLeaves(t *testing.T) {
 	}
 }
 
-func TestAReceiverHearsOfARestoreBeforeAnythingElse(t *testing.T) {
+func TestReceiverIsNotifiedOfRestoreFirst(t *testing.T) {
 	r := new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
 	addWebhook(c)
@@ -318,7 +318,7 @@ func TestAFailedChangeOrRemovalEndsNoSuspension(t *testing.T) {
 	}
 }
 
-func TestAStallIsPosted(t *testing.T) {
+func TestStalledCaseIsPostedToWebhook(t *testing.T) {
 	r := new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
 	addWebhook(c)

@@ -139,7 +139,7 @@ func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
 	}
 }
 
-func TestAWebhookGetsOnlyWhatIsItsOwn(t *testing.T) {
+func TestWebhookReceivesOnlyCasesOfItsProceduresAndDistrict(t *testing.T) {
 	ctx, box := t.Context(), new(postbox)
 	config := engine.Config{
 		Store:   memory.New(memory.Config{Virtual: true}),

@@ -41,7 +41,7 @@ func edited(t *testing.T, file string, edits ...string) string {
 	return file
 }
 
-func TestAmendMergesThreeWays(t *testing.T) {
+func TestAmendPerformsThreeWayMerge(t *testing.T) {
 	const (
 		count  = "  b2: {owner: officer, written: Công chức, within: 4 ngày, duty: Đếm thùng}\n"
 		review = "  b3: {owner: head, written: Trưởng phòng, within: 1 ngày, duty: Soát giấy}\n"
@@ -196,7 +196,7 @@ func TestAmendTakesTheDecisionAndTheRowsOfTheDraft(t *testing.T) {
 	}
 }
 
-func TestAClassThatTheAnnexDropsTakesItsEditedTimesAlong(t *testing.T) {
+func TestAmendDropsEditedTimesOfClassRemovedFromAnnex(t *testing.T) {
 	base := edited(t, imported, "steps:", "classes: {remote: Miền núi}\nwithin_in: {remote: 9 ngày làm việc}\nsteps:")
 	published := edited(t, base, "Đếm thùng", "Đếm thùng, within_in: {remote: 6 ngày}")
 	got := Amend([]byte(published), []byte(base), []byte(imported), 1)
@@ -209,7 +209,7 @@ func TestAClassThatTheAnnexDropsTakesItsEditedTimesAlong(t *testing.T) {
 }
 
 // The step "withdraw" cannot give its name to its event, which is withdraw_done.
-func TestADroppedStepWithAReservedNameReportsItsBar(t *testing.T) {
+func TestAmendReportsLostNotByOfDroppedStepWithReservedName(t *testing.T) {
 	dropped := pair{key: &node{text: "withdraw"}, value: &node{}}
 	signing := &node{}
 	signing.putList("not_by", []string{"withdraw_done"}, true)
@@ -222,7 +222,7 @@ func TestADroppedStepWithAReservedNameReportsItsBar(t *testing.T) {
 	}
 }
 
-func TestTheKeyAnnexIsInNoHash(t *testing.T) {
+func TestAnnexKeyAffectsNoHash(t *testing.T) {
 	bare, _, _ := strings.Cut(imported, "annex:")
 	with, definition, diags := Procedure("", []byte(imported), nil)
 	without, _, _ := Procedure("", []byte(bare), nil)

@@ -59,7 +59,7 @@ func golden(t *testing.T, path, got string) {
 	}
 }
 
-func TestBrokenDefinitionsSayWhatIsWrong(t *testing.T) {
+func TestBrokenDefinitionsGiveExpectedDiagnostics(t *testing.T) {
 	paths, lookup := brokenFiles(t)
 	codes := map[string]bool{}
 	for _, path := range paths {
@@ -97,7 +97,7 @@ func TestBrokenDefinitionsSayWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestWhatTheBrokenFilesWereMadeFromLintsClean(t *testing.T) {
+func TestBaseOfBrokenFixturesLintsClean(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -29,7 +29,7 @@ provisional: [2026]
 source: [Thông báo 12]
 `
 
-func TestCalendar(t *testing.T) {
+func TestCalendarParsesZoneHoursAndClosures(t *testing.T) {
 	c, err := source.Calendar("office.yaml", []byte(goodCalendar))
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ func TestCalendar(t *testing.T) {
 	}
 }
 
-func TestRollForwardDefault(t *testing.T) {
+func TestRollForwardDefaultDependsOnZone(t *testing.T) {
 	for keys, want := range map[string]bool{
 		`offset: "+01:00"`: true, "zone: Asia/Ho_Chi_Minh": true, "zone: Asia/Bangkok": false,
 		"zone: Europe/Berlin\nroll_forward: true": true, "offset: \"+07:00\"\nroll_forward: false": false,
@@ -65,7 +65,7 @@ func TestRollForwardDefault(t *testing.T) {
 }
 
 // Each fault is named with its line, in both languages, and all at once.
-func TestCalendarFaults(t *testing.T) {
+func TestCalendarReportsAllDiagnosticsWithLines(t *testing.T) {
 	for _, x := range []struct{ old, new, en, vi string }{
 		{"language: 1", "language: 2", "office.yaml:1:1 language: C01 ", "office.yaml:1:1 language: C01 "},
 		{"calendar: office\n", "", "office.yaml:1:1 calendar: C04 ", ""},
@@ -136,7 +136,7 @@ func TestCalendarFaults(t *testing.T) {
 }
 
 // Hostile files quickly give an error, and never a panic.
-func TestCalendarHostileFiles(t *testing.T) {
+func TestCalendarRejectsHostileFilesQuickly(t *testing.T) {
 	for name, text := range map[string]string{
 		"empty":      "",
 		"blank":      "\n\n",

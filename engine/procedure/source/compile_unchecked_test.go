@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-func TestAnOutlineGivesTheSummaryOfTheCompiledProcedure(t *testing.T) {
+func TestUncheckedCompileGivesSameSummaryAsFullCompile(t *testing.T) {
 	const root = "../../../procedures/"
 	shipped := func(name string) ([]byte, error) { return os.ReadFile(root + "catalogue/" + name + ".yaml") }
 	for _, folder := range []string{"catalogue", "testdata/short", "testdata/opinion"} {

@@ -61,7 +61,7 @@ func districtFiles(t testing.TB, pattern string) map[string][]byte {
 	return files
 }
 
-func TestTheSampleDistrictsAreClean(t *testing.T) {
+func TestShippedSampleDistrictsHaveNoDiagnostics(t *testing.T) {
 	running := catalogue(t)
 	_, schema := readSchema(t, "district.schema.json")
 	for path, b := range districtFiles(t, "districts/*.yaml") {
@@ -94,7 +94,7 @@ func parseDistrict(file string, b []byte) (string, Positions, Diagnostics) {
 	return d.District, d.reader.positions, d.Diagnostics()
 }
 
-func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
+func TestBrokenDistrictsGiveExpectedDiagnostics(t *testing.T) {
 	running := catalogue(t)
 	for path, b := range districtFiles(t, "testdata/broken/district/*.yaml") {
 		name := filepath.Base(path)
@@ -137,7 +137,7 @@ procedures: {sample: {version: 1, within: {legal: 3 working days}}}
 
 // A new binding needs officers, but one in force may lose them. A unit can be removed only if
 // it has a successor.
-func TestEveryDutyHasSomebody(t *testing.T) {
+func TestNewBindingNeedsOfficersAndRemovedUnitNeedsSuccessor(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -26,7 +26,7 @@ func indicatorSet(file string, b []byte) (indicator.Data, Diagnostics) {
 	return d, err.(*Error).Diagnostics
 }
 
-func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
+func TestBrokenIndicatorSetsGiveExpectedDiagnostics(t *testing.T) {
 	_, schema := readSchema(t, indicatorSetSchema)
 	// A schema cannot catch these: they need the whole file, or the parameters of a detector.
 	beyond := []string{
@@ -48,7 +48,7 @@ func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestTheFrameworksThatShipValidate(t *testing.T) {
+func TestShippedIndicatorSetsValidate(t *testing.T) {
 	_, schema := readSchema(t, indicatorSetSchema)
 	for path, b := range districtFiles(t, "../engine/internal/indicator/shipped/*.yaml") {
 		if _, diags := indicatorSet(filepath.Base(path), b); len(diags) > 0 {
@@ -61,7 +61,7 @@ func TestTheFrameworksThatShipValidate(t *testing.T) {
 }
 
 // The schema lists every detector and reading, for editors to offer. -update rewrites it.
-func TestTheSchemaKnowsEveryDetector(t *testing.T) {
+func TestSchemaListsEveryDetector(t *testing.T) {
 	path := "../../../procedures/" + indicatorSetSchema
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -75,7 +75,7 @@ func TestTheSchemaKnowsEveryDetector(t *testing.T) {
 	golden(t, path, want)
 }
 
-func FuzzFramework(f *testing.F) {
+func FuzzIndicatorSet(f *testing.F) {
 	for _, b := range districtFiles(f, "../engine/internal/indicator/shipped/*.yaml") {
 		f.Add(b)
 	}

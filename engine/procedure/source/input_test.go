@@ -105,7 +105,7 @@ func TestTheKeysOfAFormAreRead(t *testing.T) {
 	}
 }
 
-func TestHelpIsATextAndTheOtherKeysAreRules(t *testing.T) {
+func TestHelpAffectsTextsHashAndOtherFormKeysAffectRulesHash(t *testing.T) {
 	before := mustCompile(t, well)
 	for _, tc := range []struct {
 		old, replacement string
@@ -161,7 +161,7 @@ func TestTheKeysOfAFormSurviveEveryEditor(t *testing.T) {
 	}
 }
 
-func TestFaultsInTheKeysOfAForm(t *testing.T) {
+func TestInvalidFormKeysAreReported(t *testing.T) {
 	for _, tc := range [][3]string{
 		{"[xlsx, pdf]", "[pdf, gif]", "C04 documents.plan.accept.2"},
 		{"[xlsx, pdf]", "[]", "C04 documents.plan.accept"},
@@ -195,7 +195,7 @@ func TestFaultsInTheKeysOfAForm(t *testing.T) {
 	}
 }
 
-func TestWhatAnApplicantGivesAndGets(t *testing.T) {
+func TestLintChecksApplicantInputsAndIssuedDocuments(t *testing.T) {
 	const (
 		ifUrgent  = "[{when: data.urgent, within: 1 day}, 30 days]"
 		asPayment = "task: fee\n    within: 30 days"
@@ -229,7 +229,7 @@ func TestWhatAnApplicantGivesAndGets(t *testing.T) {
 	}
 }
 
-func TestAnApplicantsValueIsFollowedThroughChildren(t *testing.T) {
+func TestLintTracksApplicantValueThroughChildProcedures(t *testing.T) {
 	const (
 		ifUrgent = "[{when: has(data.urgent) && data.urgent, within: 1 day}, 5 days]"
 		survey   = `language: 1
@@ -293,7 +293,7 @@ func TestAShortFileAsksNoApplicantForTheFee(t *testing.T) {
 	}
 }
 
-func TestTheTemplatesOwnDraftNeedsNoIssuing(t *testing.T) {
+func TestTemplateDraftDocumentNeedNotBeIssued(t *testing.T) {
 	file := edited(t, well, "Check, decides: true}", `Check}
   pay: {waits_for: applicant, duty: Pay}
   sign: {owner: signer, duty: Sign, decides: true}`)

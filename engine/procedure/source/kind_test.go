@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-func TestKindOf(t *testing.T) {
+func TestKindOfDetectsFileKindFromTopLevelKeys(t *testing.T) {
 	for text, want := range map[string]source.Kind{
 		"calendar: vietnam\r\ndistrict: a\r\n":              source.KindDistrict,
 		"\ufeffcalendar: ours\n":                            source.KindCalendar,

@@ -81,7 +81,7 @@ func TestAStateAtAnotherOfficeOpensOneRequest(t *testing.T) {
 	}
 }
 
-func TestAnOfficeThatMakesAMoveItselfNeedsAUnit(t *testing.T) {
+func TestOfficeThatMakesTransitionItselfNeedsUnit(t *testing.T) {
 	for by, needsUnit := range map[string]bool{"desk": false, "[desk, archive]": true} {
 		m, d, diags := extract(t, "by: desk, to: withdrawn", "by: "+by+", to: withdrawn")
 		if m == nil {
@@ -95,7 +95,7 @@ func TestAnOfficeThatMakesAMoveItselfNeedsAUnit(t *testing.T) {
 	}
 }
 
-func TestTheProcedureOfARunOfSteps(t *testing.T) {
+func TestRunOfStepsAtOfficeDerivesRequestProcedure(t *testing.T) {
 	m := soundExtract(t)
 	const others = "recall→recalled; refuse[reason]→did_refuse; return_case[reason]→did_return_case"
 	for name, want := range map[string][]string{
@@ -129,7 +129,7 @@ func TestTheProcedureOfARunOfSteps(t *testing.T) {
 	}
 }
 
-func TestAPeriodIsNotTheLimitOfARequest(t *testing.T) {
+func TestNonDeadlineTimerIsNotUsedAsRequestLimit(t *testing.T) {
 	noLimit := []string{"within: 3 working days", "within: It is not counted"}
 	const legal, warns = "  legal: {", "warn_at: 1 working day before"
 
@@ -175,7 +175,7 @@ func TestTheTemplatesOfStepsAndAdviceNeverChange(t *testing.T) {
 	}
 }
 
-func TestAnAdvisoryOpinionGetsEverything(t *testing.T) {
+func TestAdvisoryOpinionReceivesAllFieldsAndDocuments(t *testing.T) {
 	m := soundExtract(t, "application: Đơn", "opinion: Đơn", "[application,", "[opinion,")
 	advisory := m.Request(procedure.AdvisoryRequest)
 	if !advisory.IsAdvisory() || !advisory.IsOpinion() || advisory.Name != m.Advisory().Procedure {
@@ -204,7 +204,7 @@ func TestEveryShippedProcedureDerivesItsAdvisoryOpinion(t *testing.T) {
 	}
 }
 
-func TestWhatAnOfficeAddsToTheHashes(t *testing.T) {
+func TestOfficeChangesAffectExpectedHashes(t *testing.T) {
 	const surveyed = "      surveyed: {title: Đã đo | Surveyed, needs: [record, area], to: at_archive}\n"
 	before := soundExtract(t)
 	for _, c := range []struct {
@@ -244,7 +244,7 @@ func TestARenamedStateRenamesItsRequest(t *testing.T) {
 	}
 }
 
-func TestFaultsOfAStateAtAnotherOffice(t *testing.T) {
+func TestInvalidStateAtAnotherOfficeIsReported(t *testing.T) {
 	const (
 		ward    = "states.at_ward"
 		returns = "needs: [reason], sends_back: true, to: prepare"

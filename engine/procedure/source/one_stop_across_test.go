@@ -66,7 +66,7 @@ func TestRowsAtOneOfficeBecomeOneState(t *testing.T) {
 	}
 }
 
-func TestWaitingForAnAgencyMeansItsOffice(t *testing.T) {
+func TestWaitForAgencyBecomesStateAtItsOffice(t *testing.T) {
 	for owner, want := range map[string]string{
 		"signer@land":                   "land Land office",
 		"signer@so_y_te, written: Y tế": "so_y_te Y tế",
@@ -155,7 +155,7 @@ func TestAnApplicantCannotBringTheDocumentThatAWaitIssues(t *testing.T) {
 	}
 }
 
-func TestEachClassHasItsOwnShares(t *testing.T) {
+func TestEachClassHasItsOwnStepTimeShares(t *testing.T) {
 	def := expanded(t, "classes: {island: I, city: C, remote: R}\nwithin_in: {remote: 40 ngày làm việc}\n",
 		"owner: officer, within: 2 ngày, within_in: {remote: 4 ngày}",
 		"owner: head, within: as s1",
@@ -189,7 +189,7 @@ func TestEachClassHasItsOwnShares(t *testing.T) {
 	}
 }
 
-func TestFaultsOfOfficesWaitsAndClasses(t *testing.T) {
+func TestInvalidOfficesWaitsAndClassesAreReported(t *testing.T) {
 	for keys, want := range map[string]string{
 		"at: lnad":        "steps.s2.at: C03",
 		"within: 1 ngày":  "steps.s2.owner: C04",

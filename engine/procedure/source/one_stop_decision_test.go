@@ -84,7 +84,7 @@ func sound(t rapid.TB, text []byte) *procedure.Machine {
 	return m
 }
 
-func TestNothingLeavesBeforeTheDecision(t *testing.T) {
+func TestNoDocumentIsIssuedBeforeDecidingStep(t *testing.T) {
 	owners := []string{"one_stop", "officer@a", "officer@b", "head@a", "signer", "signer@b", "clerk", "clerk@b"}
 	times := []string{
 		"", "", ", within: 1 ngày", ", within: 1 ngày", ", within: 2 giờ", ", pauses: true", ", pauses: true, within: 5 days",
@@ -154,7 +154,7 @@ func TestAStepAfterTheOfficesSignatureCanDecide(t *testing.T) {
 	}
 }
 
-func TestTheMovesAroundTheDecidingStep(t *testing.T) {
+func TestTemplateGeneratesTransitionsAroundDecidingStep(t *testing.T) {
 	const outside = "signer@bo, waits_for: agency"
 	for _, x := range []struct {
 		owners []string
@@ -214,7 +214,7 @@ func TestTheMovesAroundTheDecidingStep(t *testing.T) {
 	}
 }
 
-func TestFaultsOfTheDecidingStep(t *testing.T) {
+func TestInvalidDecidingStepIsReported(t *testing.T) {
 	const officer = "owner: officer"
 	for want, text := range map[string][]byte{
 		"steps: C04 no step decides":                      rows("5 ngày", officer+", decides: false"),

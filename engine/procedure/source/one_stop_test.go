@@ -21,7 +21,7 @@ func rows(total string, keys ...string) []byte {
 
 // Published tables have their ranks in any order, and any row may decide. Each must give a sound procedure that issues
 // its result once.
-func TestEveryOrderOfRanksExpands(t *testing.T) {
+func TestEveryOrderOfRanksExpandsToValidProcedure(t *testing.T) {
 	testenv.NeedFull(t)
 
 	kinds := []string{
@@ -98,7 +98,7 @@ func TestARefusalThatIsSentBackSkipsNoRow(t *testing.T) {
 	}
 }
 
-func TestFaultsOfARow(t *testing.T) {
+func TestInvalidStepRowIsReported(t *testing.T) {
 	for keys, want := range map[string]string{
 		"owner: officer, examines: true":                 "C01",
 		"owner: chief@a, written: Trưởng ban":            "C04",
@@ -115,7 +115,7 @@ func TestFaultsOfARow(t *testing.T) {
 	}
 }
 
-func TestAShareNeedsItsTotal(t *testing.T) {
+func TestStepTimeShareMustFitOneTotalLimit(t *testing.T) {
 	_, d, _ := Procedure("p", rows("5 ngày", "owner: officer, within: 1 ngày"+decides), nil)
 	long := string(Format(d))
 	for old, wrong := range map[string]string{

@@ -57,7 +57,7 @@ func checkPositions(t *testing.T, b []byte, at Positions) {
 	}
 }
 
-func TestEveryPathStandsWhereItsPositionSays(t *testing.T) {
+func TestParseGivesCorrectSourcePositionForEveryPath(t *testing.T) {
 	for name, b := range shipped(t) {
 		t.Run(name, func(t *testing.T) {
 			for _, text := range []string{string(b), strings.ReplaceAll(string(b), "\n", "\r\n")} {

@@ -51,7 +51,7 @@ func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
 }
 
 // Each check has an example that brings it about, in a file that is sound without the change.
-func TestTheExamplesOfTheReferenceHold(t *testing.T) {
+func TestReferenceExamplesTriggerTheirChecks(t *testing.T) {
 	lookup := lookupIn(shipped(t))
 	permit := example(t, "The long form")
 	change := regexp.MustCompile("`([^`]*)` → `([^`]*)`(?: and a new line `([^`]*)`)?")

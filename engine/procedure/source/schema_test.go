@@ -145,7 +145,7 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 	}
 }
 
-func TestTheSchemaSaysEverythingInBothLanguages(t *testing.T) {
+func TestSchemaDescribesEverythingInBothLanguages(t *testing.T) {
 	for _, name := range schemas {
 		raw, _ := readSchema(t, name)
 		var walk func(path string, v any)
@@ -187,7 +187,7 @@ func described(t *testing.T, path string, p any, raw map[string]any) {
 	}
 }
 
-func TestTheCatalogueValidates(t *testing.T) {
+func TestCatalogueValidatesAgainstSchema(t *testing.T) {
 	_, s := readSchema(t, "procedure.schema.json")
 	for name, b := range shipped(t) {
 		if err := validate(t, s, name, b); err != nil {

@@ -33,7 +33,7 @@ func TestTheTemplateNeverChanges(t *testing.T) {
 	}
 }
 
-func TestTheLongFormIsTheSameProcedure(t *testing.T) {
+func TestLongFormIsEquivalentToShortForm(t *testing.T) {
 	files := shipped(t)
 	paths, _ := filepath.Glob(shortFolder + "/*.yaml")
 	for _, path := range paths {
@@ -79,7 +79,7 @@ func TestStepsCountInOfficeHours(t *testing.T) {
 	}
 }
 
-func TestPublishedNumbersAlwaysLoad(t *testing.T) {
+func TestPublishedStepTimesCompileEvenIfTheyExceedTotal(t *testing.T) {
 	for _, x := range []struct {
 		total string
 		steps []string
@@ -101,7 +101,7 @@ func TestPublishedNumbersAlwaysLoad(t *testing.T) {
 	}
 }
 
-func TestFaultsPointAtTheShortFile(t *testing.T) {
+func TestDiagnosticsPointAtShortFile(t *testing.T) {
 	good := string(readFile(t, shortFolder+"/plain.yaml"))
 	for _, x := range []struct{ old, new, want string }{
 		{"one-stop-3", "one-stop-4", "7:1 follows: C04"},
@@ -127,7 +127,7 @@ func TestFaultsPointAtTheShortFile(t *testing.T) {
 	}
 }
 
-func TestAFileOfARemovedTemplateIsToldWhatToWrite(t *testing.T) {
+func TestRemovedTemplateDiagnosticSuggestsReplacement(t *testing.T) {
 	good := string(readFile(t, shortFolder+"/plain.yaml"))
 	for template, keys := range map[string]string{"one-stop-1": ", examines: true, action: Trình, back_at_most: 2", "one-stop-2": ""} {
 		old := strings.NewReplacer(oneStop, template, decides, "", "duty: Thẩm định", "duty: Thẩm định"+keys).Replace(good)

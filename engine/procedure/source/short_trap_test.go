@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTheTrapsOfAShortFileAreWarnings(t *testing.T) {
+func TestCommonMistakesInShortFileGiveWarnings(t *testing.T) {
 	const (
 		top      = "level: commune"
 		bar      = ", not_by: examine"
@@ -43,7 +43,7 @@ func TestTheTrapsOfAShortFileAreWarnings(t *testing.T) {
 	}
 }
 
-func TestTheStartersAndTheExamplesAvoidTheTraps(t *testing.T) {
+func TestStartersAndExamplesAvoidCommonMistakes(t *testing.T) {
 	files := []string{example(t, "Other offices, waits and intermediate results")}
 	for _, name := range []string{"procedure.en.yaml", "procedure.vi.yaml"} {
 		starter := readFile(t, "../../../procedures/skeletons/"+name)

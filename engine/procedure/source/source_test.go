@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
+func TestChildProceduresAreLoadedOnceAndOnlyBySlug(t *testing.T) {
 	base := string(readFile(t, "../../../procedures/testdata/base.yaml"))
 	opens := "    opens:\n" +
 		"      one: {procedure: task-opinion, at: desk, with: {question: application}}\n" +
@@ -36,7 +36,7 @@ func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
 	}
 }
 
-func TestFaultsAreAnErrorOnlyWhenSomeFaultIsNoWarning(t *testing.T) {
+func TestDiagnosticsAreAnErrorUnlessAllAreWarnings(t *testing.T) {
 	warnings, _, _ := strings.Cut(string(readFile(t, brokenFolder+"/c36-unused.yaml")), "\x00")
 	_, _, diags := Procedure("x.yaml", []byte(warnings), nil)
 	if len(diags) != 2 || diags.ErrorCount() != 0 || diags.Err() != nil {
@@ -81,7 +81,7 @@ func TestRulesHashDoesNotDependOnHowTheFileIsWritten(t *testing.T) {
 	}
 }
 
-func TestAmbiguousPlainValues(t *testing.T) {
+func TestIsAmbiguousDetectsScalarsThatYAMLCouldMisread(t *testing.T) {
 	for s, want := range map[string]bool{
 		"yes": true, "No": true, "ON": true, "off": true, "y": true, "N": true, "true": true, "null": true, "~": true,
 		"0123": true, "0o17": true, "0x1F": true, "0b101": true, "1_000": true, "1e3": true, "2.000815": true,
@@ -97,7 +97,7 @@ func TestAmbiguousPlainValues(t *testing.T) {
 	}
 }
 
-func TestTheNearestNameIsNamed(t *testing.T) {
+func TestNearestSuggestsSimilarNameForTypo(t *testing.T) {
 	for _, c := range []struct{ name, want string }{
 		{"sing", "sign"}, {"colect", "collect"}, {"dutty", "duty"}, {"sign", ""}, {"payment", ""}, {"x", ""}, {"", ""},
 		{strings.Repeat("sign", 30), ""},
@@ -133,7 +133,7 @@ func TestAHintNamesSomethingOfTheKindThatIsMissing(t *testing.T) {
 }
 
 // A byte order mark, carriage returns and decomposed accents do not change what a file means.
-func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
+func TestParsingIgnoresBOMLineEndingsAndUnicodeForm(t *testing.T) {
 	files := shipped(t)
 	for name, b := range files {
 		m, _, diags := Procedure(name, b, lookupIn(files))
@@ -150,7 +150,7 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 
 // The members of an enum may have titles, which are part of the texts hash but not of the
 // rules hash.
-func TestChoicesHaveTitles(t *testing.T) {
+func TestEnumChoiceTitlesAffectOnlyTextsHash(t *testing.T) {
 	permit := append(rows("5 ngày", "owner: officer"+decides),
 		"data: {proposal: {type: enum, values: {grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}, title: P}}\n"...)
 	m, _, diags := Procedure("x.yaml", permit, lookupIn(shipped(t)))

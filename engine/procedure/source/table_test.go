@@ -50,7 +50,7 @@ func TestTableKeepsWhatItDoesNotShow(t *testing.T) {
 	}
 }
 
-func TestTableEdits(t *testing.T) {
+func TestTableEditsProduceValidProcedureFile(t *testing.T) {
 	files := shortFiles(t)
 	for name, c := range map[string]struct {
 		file       int
@@ -156,7 +156,7 @@ func TestTableNamesTheDecidingStep(t *testing.T) {
 	}
 }
 
-func TestTableSum(t *testing.T) {
+func TestTableSumAddsStepTimesAndComparesWithTotal(t *testing.T) {
 	for _, c := range []struct {
 		total, steps, sum string
 		order             int

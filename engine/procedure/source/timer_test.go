@@ -28,7 +28,7 @@ func TestTheKeysOfATimerAreHashedAndFormatted(t *testing.T) {
 	}
 }
 
-func TestFaultsOfATimer(t *testing.T) {
+func TestInvalidTimerKeysAreReported(t *testing.T) {
 	for _, test := range []struct{ keys, old, new, want string }{
 		{keys: "due_at: noon", want: "expected midnight"},
 		{keys: "roll_forward: false", want: "expected true"},

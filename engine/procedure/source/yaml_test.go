@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestANameWithAColonIsToldToBeQuoted(t *testing.T) {
+func TestNameWithColonGetsQuotingHint(t *testing.T) {
 	r, root := parseYAML("", []byte(`roles: {bare: [west:justice], quoted: ["west:justice"]}`))
 	roles := root.pairs[0].value.pairs
 
@@ -18,7 +18,7 @@ func TestANameWithAColonIsToldToBeQuoted(t *testing.T) {
 	}
 }
 
-func TestASecondDocumentIsAFault(t *testing.T) {
+func TestSecondYAMLDocumentIsAnError(t *testing.T) {
 	for file, want := range map[string]bool{
 		"language: 1\n---\nlanguage: 1\n": true,
 		"language: 1\n...\nlanguage: 1\n": true,

@@ -18,7 +18,7 @@ import (
 func init() { testenv.FixProperties(20) }
 
 // A wrapped store without a fault is a store.
-func TestStore(t *testing.T) {
+func TestFaultyStoreWithoutFaultPassesStoreSuite(t *testing.T) {
 	storetest.Run(t, func(t testing.TB, virtual bool) store.Store {
 		return storetest.NewFaulty(memory.New(memory.Config{Virtual: virtual}))
 	}, storetest.Capabilities{})
@@ -40,7 +40,7 @@ func registered(ctx context.Context, s store.Store) int {
 	return n
 }
 
-func TestTheNthCallFails(t *testing.T) {
+func TestNthCallFailsUnderInjectedFault(t *testing.T) {
 	for name, c := range map[string]struct {
 		fault storetest.Fault
 		left  int // records there afterwards
@@ -78,7 +78,7 @@ func TestTheNthCallFails(t *testing.T) {
 	}
 }
 
-func TestOneMethodCountsOrALastingFault(t *testing.T) {
+func TestPersistentFaultFailsOnlyChosenMethodUntilCleared(t *testing.T) {
 	ctx := context.Background()
 	f := storetest.NewFaulty(memory.New(memory.Config{}))
 	f.Inject(storetest.Fault{Op: "Append", Call: 1, Persistent: true})
@@ -97,7 +97,7 @@ func TestOneMethodCountsOrALastingFault(t *testing.T) {
 }
 
 // Every method of the port can fail: none is passed through by mistake.
-func TestEveryMethodFails(t *testing.T) {
+func TestFaultCanBeInjectedIntoEveryMethod(t *testing.T) {
 	port := reflect.TypeFor[store.Store]()
 	for i := range port.NumMethod() {
 		m := port.Method(i)

@@ -129,7 +129,7 @@ func TestAStoreThatAnswersOutOfOrderIsCaught(t *testing.T) {
 }
 
 // The model rejects every result that a single caller cannot get.
-func TestTheSequentialModel(t *testing.T) {
+func TestSequentialModelRejectsImpossibleResults(t *testing.T) {
 	k := store.Key{District: "d1", Case: id(1)}
 	opening, transition := change("d1", k.Case, 0, 2, cmd(1)), change("d1", k.Case, 2, 1, cmd(2))
 	yes, opened := caseState{}.step(opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 2, Position: 5}})

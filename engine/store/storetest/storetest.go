@@ -1,7 +1,7 @@
 // Package storetest has the conformance suite for the ports of package store, and [Faulty], a store
 // that fails on purpose. It is for tests only. An adapter runs the suite like this:
 //
-//	func TestStore(t *testing.T) {
+//	func TestFaultyStoreWithoutFaultPassesStoreSuite(t *testing.T) {
 //		storetest.Run(t, open, storetest.Capabilities{Reopen: reopen})
 //	}
 //

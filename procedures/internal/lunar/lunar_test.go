@@ -18,7 +18,7 @@ func date(t *testing.T, s string) calendar.Date {
 
 // Tết, the length of the month before it, Giỗ Tổ and the leap month. 1985,
 // 2007 and 2030 differ from the Chinese calendar, which is computed at UTC+8.
-func TestKnownYears(t *testing.T) {
+func TestLunarDatesMatchKnownYears(t *testing.T) {
 	for _, y := range []struct {
 		year       int
 		tet, gioTo string
@@ -60,7 +60,7 @@ func TestKnownYears(t *testing.T) {
 
 // Every day follows the day before: in the month, into the next, into the
 // leap one, into the year.
-func TestDaysFollowEachOther(t *testing.T) {
+func TestLunarDatesAreConsecutive(t *testing.T) {
 	last := lunar.Of(date(t, "1950-01-01"))
 	for d := date(t, "1950-01-02"); d < date(t, "2050-01-01"); d++ {
 		now := lunar.Of(d)
@@ -78,7 +78,7 @@ func TestDaysFollowEachOther(t *testing.T) {
 	}
 }
 
-func TestProposeRefuses(t *testing.T) {
+func TestProposeRefusesUnsupportedYears(t *testing.T) {
 	for _, year := range []int{1899, 2020, 2101} {
 		if _, ok := lunar.Propose(year); ok {
 			t.Errorf("%d has a proposal", year)

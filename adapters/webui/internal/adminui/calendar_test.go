@@ -34,7 +34,7 @@ func FuzzReadClosures(f *testing.F) {
 	})
 }
 
-func TestDaysOffAreTypedInTheCalendarsOrder(t *testing.T) {
+func TestDaysOffAreParsedInDateOrderOfCalendar(t *testing.T) {
 	closed := []calendar.Closure{
 		{Date: calendar.DateOf(2027, 7, 4), Title: i18n.Verbatim("Fair")},
 		{Date: calendar.DateOf(2027, 7, 5), Title: i18n.Verbatim("Fair")},

@@ -16,7 +16,7 @@ func (act *fixture) typeHours(days url.Values) url.Values {
 	return filledIn(act.get("khoa", "/admin/hours"), days)
 }
 
-func TestTheOfficeHoursAreEdited(t *testing.T) {
+func TestAdministratorCanEditOfficeHours(t *testing.T) {
 	act, number := newAdministered(t)
 	act.expect(act.get("khoa", "/admin"), http.StatusOK, `href="/admin/hours"`, "08:00–12:00, 13:00–17:00")
 	act.expect(act.post("khoa", "/admin/hours", act.typeHours(nil)), http.StatusOK, "Không có gì thay đổi")
@@ -35,7 +35,7 @@ func TestTheOfficeHoursAreEdited(t *testing.T) {
 	act.expect(act.get("khoa", "/admin/hours"), http.StatusOK, `value="07:30–11:30"`)
 }
 
-func TestTheHoursOfASeasonOutliveTheForm(t *testing.T) {
+func TestEditingOfficeHoursPreservesSeasonalHours(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.load(act.districtFile() + `sessions:
   - {days: mon-fri, hours: ["07:00-11:00"], season: 06-01..08-31}
@@ -49,7 +49,7 @@ func TestTheHoursOfASeasonOutliveTheForm(t *testing.T) {
 	}
 }
 
-func TestAUnitGetsAnEmailAndARuleOfAssignment(t *testing.T) {
+func TestAdministratorCanSetUnitEmailAndAssignmentRule(t *testing.T) {
 	act, _ := newAdministered(t)
 	const address = "/admin/unit?unit=mot-cua"
 	form := filledIn(act.get("khoa", address), url.Values{"email": {"motcua@xa.example"}, "assignment": {"least_loaded"}})
@@ -80,7 +80,7 @@ func TestTheSetUpAsksForHoursAndContact(t *testing.T) {
 	}
 }
 
-func TestTheFormsOfHoursAndUnitsInABrowser(t *testing.T) {
+func TestHoursAndUnitFormsPassBrowserChecks(t *testing.T) {
 	act, _ := newAdministered(t)
 	b, site := act.browse(new("khoa"))
 	b.Scripts(false)

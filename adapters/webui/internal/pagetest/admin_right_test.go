@@ -26,7 +26,7 @@ units: {desk: {officers: {khoa: [administrator], an: {name: An, roles: [clerk]}}
 	return act
 }
 
-func TestAMemberIsOfferedOnlyItsPeople(t *testing.T) {
+func TestMemberWardAdministratorCanEditOnlyStaffAndUnits(t *testing.T) {
 	act := newDelta(t)
 	for _, address := range []string{
 		"/admin/hours", "/admin/closure", "/admin/year", "/admin/storm", "/editor", "/editor/annex",
@@ -43,7 +43,7 @@ func TestAMemberIsOfferedOnlyItsPeople(t *testing.T) {
 	act.change("/admin/unit?unit=desk", url.Values{"phone": {"0238 123"}}, "0238 123")
 }
 
-func TestAStormClosesTheTickedWards(t *testing.T) {
+func TestStormClosureAppliesOnlyToSelectedWards(t *testing.T) {
 	act := newDelta(t)
 	form := url.Values{"date": {"2026-11-17"}, "reason": {"Bão số 9"}, "districts": {"xa-a", "xa-b"}}
 	preview := act.post("delta:lan", "/admin/storm", form)

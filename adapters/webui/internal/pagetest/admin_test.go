@@ -98,7 +98,7 @@ func TestAnAdministratorApprovesARestore(t *testing.T) {
 	act.expect(act.get("xa-b:binh", "/"), http.StatusOK, waits)
 }
 
-func TestOnlyAnAdministratorAdministers(t *testing.T) {
+func TestAdminPagesRequireAdministrator(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.change("/admin/closure", url.Values{"date": {"2026-12-01"}, "reason": {"Bão"}})
 	before := act.districtFile()
@@ -128,7 +128,7 @@ func TestOnlyAnAdministratorAdministers(t *testing.T) {
 	}
 }
 
-func TestEachChangeShowsItsCasesFirst(t *testing.T) {
+func TestAdminChangePreviewsAffectedCases(t *testing.T) {
 	act, number := newAdministered(t)
 	act.change("/admin/closure", url.Values{"date": {"17/11/2026"}, "reason": {"Bão"}}, "1 hồ sơ đang giải quyết", number, "18/11/2026", "19/11/2026")
 	act.change("/admin/reopening?date=2026-11-17", url.Values{}, number)
@@ -143,7 +143,7 @@ func TestEachChangeShowsItsCasesFirst(t *testing.T) {
 	act.expect(act.get("an", "/history"), http.StatusOK, "Mai Văn Khoa", "Thêm đơn vị Trung tâm")
 }
 
-func TestAPreviewNamesAStrandedSignature(t *testing.T) {
+func TestChangePreviewWarnsOfCaseLeftWithoutSigner(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "sign: {title: Ký | Sign,", "sign: {title: Ký | Sign, not_by: [submit],", 1))
 	file := strings.Replace(wardFile, "roles: {desk", "  van-phong: {title: Văn phòng | Office, officers: {khoa: [administrator]}}\nroles: {desk", 1)
 	act.load(file)
@@ -164,7 +164,7 @@ func TestAPreviewNamesAStrandedSignature(t *testing.T) {
 	act.expect(act.post("khoa", "/admin/departure?officer=chi", url.Values{}), http.StatusOK, number, "không còn ai làm được việc này")
 }
 
-func TestAMergerKeepsAHead(t *testing.T) {
+func TestMergedUnitKeepsOneHead(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.change("/admin/merger?unit=mot-cua", url.Values{"successor": {"van-phong"}}, "đứng đầu: Nguyễn Văn An")
 	act.expectFile("head: an")
@@ -179,7 +179,7 @@ func TestAClosureShowsWhichCasesStopBeingLate(t *testing.T) {
 	act.change("/admin/closure", storm, "Hồ sơ sẽ không còn bị tính trễ hạn", number, "19/11/2026")
 }
 
-func TestANewcomerGetsNoIDOfALeaver(t *testing.T) {
+func TestNewOfficerNeverReusesIDOfFormerOfficer(t *testing.T) {
 	act, _ := newAdministered(t)
 	join := func() response {
 		return act.change("/admin/officer", url.Values{"name": {"Đỗ Thị My"}, "unit": {"lanh-dao"}, "roles": {"desk"}})
@@ -191,7 +191,7 @@ func TestANewcomerGetsNoIDOfALeaver(t *testing.T) {
 	act.expect(join(), http.StatusOK, "<b>mydt2</b>")
 }
 
-func TestAdministratorsKeepEachOthersChanges(t *testing.T) {
+func TestConcurrentAdminChangesDoNotOverwriteEachOther(t *testing.T) {
 	act, _ := newAdministered(t)
 	const address = "/admin/officer?officer=binh&unit=mot-cua"
 	form := url.Values{"was.name": {"Lê Thị Bình"}, "name": {"Lê Thị Bình"}, "was.roles": {"desk"}, "roles": {"desk", "list_reader"}}
@@ -213,7 +213,7 @@ func TestAdministratorsKeepEachOthersChanges(t *testing.T) {
 	act.expect(act.post("lan", "/admin/file", url.Values{"upload": {old}}), http.StatusConflict, "đã thay đổi sau khi xuất tệp này", "xuất lại tệp")
 }
 
-func TestAChangeOutlivesItsSession(t *testing.T) {
+func TestAdminFormIsRestoredAfterSessionExpires(t *testing.T) {
 	act, _ := newAdministered(t)
 	const address = "/admin/departure?officer=binh"
 	form := again(url.Values{}, act.post("khoa", address, url.Values{}))
@@ -224,7 +224,7 @@ func TestAChangeOutlivesItsSession(t *testing.T) {
 	act.expectFile("binh")
 }
 
-func TestAChangeWaitsForItsDate(t *testing.T) {
+func TestScheduledAdminChangeTakesEffectOnItsDate(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.change("/admin/departure?officer=binh", url.Values{"on": {"2026-12-01"}}, "ngày 01/12/2026")
 	act.change("/admin/departure?officer=oanh", url.Values{"on": {"2026-12-01"}})
@@ -331,7 +331,7 @@ func TestAWardIsAdministeredInTheBrowser(t *testing.T) {
 	act.expectFile("announced: [2027]", `{date: "2027-02-12", title: Tết Nguyên đán | Lunar New Year}`, `for: "2027-02-12"`)
 }
 
-func TestTheFormOfAYearKeepsWhatWasChangedMeanwhile(t *testing.T) {
+func TestCalendarYearFormPreservesConcurrentChanges(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.change("/admin/closure", url.Values{"date": {"2027-01-06"}, "reason": {"Bão"}})
 	act.change("/admin/closure", url.Values{"date": {"2027-01-12"}, "reason": {"Lũ"}})

@@ -16,7 +16,7 @@ var permitWithDraft = strings.NewReplacer(
 ).Replace(permit)
 
 // A request names a paper in free words. It is supplied like any other, and nothing else is asked for again.
-func TestARequestInFreeWords(t *testing.T) {
+func TestDocumentRequestedInFreeTextCanBeSupplied(t *testing.T) {
 	p := newFixtureWith(t, permitWithDraft)
 	p.expect(p.get("an", "/reception?procedure=permit"), http.StatusOK, `name="document.drawing" type="file" multiple`, `name="paper.drawing"`)
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{

@@ -51,7 +51,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 }
 
 // Every page names the lost hours for a week, and the audit page for good.
-func TestPagesNameTheLostHours(t *testing.T) {
+func TestPagesReportPeriodLostInRestore(t *testing.T) {
 	p := newFixture(t)
 	if _, err := backup.BeginEpoch(t.Context(), p.Engine, "xa-a"); err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ func TestPagesNameTheLostHours(t *testing.T) {
 	p.expect(p.get("an", "/audit"), 200, lost)
 }
 
-func TestAnInspectorDrawsASample(t *testing.T) {
+func TestInspectorCanDrawSampleOfCases(t *testing.T) {
 	p := newFixture(t)
 	first := p.fileCase("Trần Thị Nở")
 	p.fileCase("Lê Văn Tám")
@@ -83,7 +83,7 @@ func TestAnInspectorDrawsASample(t *testing.T) {
 	p.expect(p.get("an", address+"&from=soon"), http.StatusUnprocessableEntity)
 }
 
-func TestAReplayStaysInTheJournal(t *testing.T) {
+func TestReplayLinksKeepHistoryViewOpen(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileForSignature(1)[0]
 	act.transition(number, "chi", "send_back")

@@ -56,7 +56,7 @@ func writePage(t *testing.T, name, page string) string {
 
 // The signed-in pages do not overflow a phone or desktop screen, and log no browser
 // errors under their Content-Security-Policy.
-func TestConsoleFitsItsScreen(t *testing.T) {
+func TestConsolePagesFitPhoneAndDesktopScreens(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "| Permit\n", "| Permit"+strings.Repeat(" to build", 9)+"\n", 1))
 	number := p.fileCase(strings.Repeat("Nguyễn ", 11) + strings.Repeat("Nguyễn", 13))
 	for range 20 {

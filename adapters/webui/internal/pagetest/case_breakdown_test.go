@@ -12,7 +12,7 @@ import (
 
 // The desk is allowed the 23 hours until Wednesday's close. An has the case for 32 of them, until Friday at 09:00, and
 // Bình for four. So the step is 13 hours over: nine are An's, and four the unit's.
-func TestThePageShowsTheArithmeticOfAStepThatTwoOfficersShared(t *testing.T) {
+func TestTimeBreakdownShowsOverrunOfStepSharedByTwoOfficers(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
 	act.transition(number, "an", engine.Claim)

@@ -101,7 +101,7 @@ func TestEndedCaseIsReopened(t *testing.T) {
 }
 
 // The desk enters a dossier that it took on paper, and the head is asked to confirm the earlier due.
-func TestACaseIsEnteredAfterAnOutage(t *testing.T) {
+func TestCaseReceivedOnPaperDuringOutageCanBeBackdated(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "starts: [sign], ", "", 1))
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	form := url.Values{"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Trần Thị Nở"}, "received": {"2026-11-16T15:30"}}

@@ -40,7 +40,7 @@ func (act *fixture) linkTo(officer, address, rest string) string {
 
 // In the busy ward, Tám's four cases have results. Nở's has waited for the signature since 16 November, and Nam's has
 // just been sent back. The due date of Nở's, and of Tám's late one, was Monday 23 November, in week 48.
-func TestTheParametersOfTheListAreItsFilters(t *testing.T) {
+func TestCaseListFiltersByQueryParameters(t *testing.T) {
 	p, _ := newBusyWard(t)
 	const tam, no, nam = "Lê Văn Tám", "Trần Thị Nở", "Vũ Nam"
 	for query, want := range map[string][]string{
@@ -67,7 +67,7 @@ func TestTheParametersOfTheListAreItsFilters(t *testing.T) {
 	p.expect(p.get("binh", "/cases?overrun_in=2026-W48&charged=chi"), http.StatusForbidden)
 }
 
-func TestAListWithABadParameterMarksIt(t *testing.T) {
+func TestCaseListMarksInvalidParameter(t *testing.T) {
 	p, _ := newBusyWard(t)
 	label := func(text string) string { return `<li class="bad">\s*` + text }
 	for query, mark := range map[string]string{
@@ -103,7 +103,7 @@ func TestAListWithABadParameterMarksIt(t *testing.T) {
 	}
 }
 
-func TestARefusedListSaysWhatToWrite(t *testing.T) {
+func TestCaseListErrorSuggestsValidInput(t *testing.T) {
 	p := newFixture(t)
 	for query, want := range map[string]string{
 		"worker=chi":                  "«worker» needs a period: add «worked_in=2026-W50»",
@@ -115,7 +115,7 @@ func TestARefusedListSaysWhatToWrite(t *testing.T) {
 	}
 }
 
-func TestAListSaysWhatItLists(t *testing.T) {
+func TestCaseListDescribesActiveFilters(t *testing.T) {
 	p, _ := newBusyWard(t)
 	p.expect(p.get("chi", "/cases?result_overdue&unit=lanh-dao"), http.StatusOK, "<b>1 hồ sơ</b> · Quá hạn · Đơn vị đang giữ: ")
 
@@ -136,7 +136,7 @@ func TestAListSaysWhatItLists(t *testing.T) {
 	}
 }
 
-func TestALabelRemovesItsFilterAndAHeadingSorts(t *testing.T) {
+func TestCaseListLabelRemovesFilterAndHeadingSorts(t *testing.T) {
 	p, _ := newBusyWard(t)
 	const address = "/cases?on_time_in=2026-11&charged=mot-cua&unit=mot-cua&limit=5"
 	p.expect(p.get("an", address), http.StatusOK, `name="on_time_in" value="2026-11"`, `value="mot-cua" selected`)
@@ -152,7 +152,7 @@ func TestALabelRemovesItsFilterAndAHeadingSorts(t *testing.T) {
 	}
 }
 
-func TestALabelKeepsTheFiltersThatNarrowAnotherPeriodToo(t *testing.T) {
+func TestRemovingFilterLabelKeepsFiltersSharedWithAnotherPeriod(t *testing.T) {
 	p, _ := newBusyWard(t)
 	for query, want := range map[string]string{
 		"worked_in=2026-11&step=sign&sent_back=true":                  "/cases",
@@ -165,7 +165,7 @@ func TestALabelKeepsTheFiltersThatNarrowAnotherPeriodToo(t *testing.T) {
 	}
 }
 
-func TestAListOfSeveralPagesIsCountedUnlessItHasTheWholeHistory(t *testing.T) {
+func TestPagedCaseListShowsTotalUnlessItSpansWholeHistory(t *testing.T) {
 	p, _ := newBusyWard(t)
 	const results = "/cases?on_time_in=2026&limit=2"
 	p.expect(p.get("an", results), http.StatusOK, "<b>3 hồ sơ</b>")
@@ -179,7 +179,7 @@ func TestAListOfSeveralPagesIsCountedUnlessItHasTheWholeHistory(t *testing.T) {
 	fresh.expect(fresh.get("an", "/cases?mine&limit=1"), http.StatusOK, "<b>2 hồ sơ</b>")
 }
 
-func TestTheListInABrowser(t *testing.T) {
+func TestCaseListCanBeFilteredInBrowser(t *testing.T) {
 	p, _ := newBusyWard(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "chi")))

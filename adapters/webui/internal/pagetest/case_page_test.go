@@ -17,7 +17,7 @@ func (r response) section(id string) response {
 }
 
 // The step is due on Wednesday 18 November, and the result on Monday 23 November.
-func TestTheCasePageTellsALateStepFromAnOverdueCase(t *testing.T) {
+func TestCasePageDistinguishesLateStepFromOverdueCase(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "starts: [sign]", "starts: [examine]", 1))
 	address := "/cases/" + p.fileCase("Trần Thị Nở")
 
@@ -117,7 +117,7 @@ func TestTheClerkIsAskedForTheNameAndShownTheFee(t *testing.T) {
 }
 
 // The desk and then the leaders leave a case untouched for two weeks each.
-func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
+func TestRelatedFindingsShareOneLine(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
@@ -130,7 +130,7 @@ func TestTheFindingsOfAFamilyShareOneLine(t *testing.T) {
 	}
 }
 
-func TestWhoeverHasToWorkOnALateCaseGetsTheApplicationFirst(t *testing.T) {
+func TestLateCasePageShowsApplicationFirstToAssignee(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8)))
@@ -155,7 +155,7 @@ func TestWhoeverHasToWorkOnALateCaseGetsTheApplicationFirst(t *testing.T) {
 	expectFirstFor("chi")
 }
 
-func TestTheCasePageInABrowser(t *testing.T) {
+func TestCasePageIsCompactAndNavigableInBrowser(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	for round := range 3 {

@@ -50,7 +50,7 @@ func (act *fixture) expectPath(hours int, number string, want ...string) view.Ti
 }
 
 // A claim begins no bar, and a wait or a suspension is charged to nobody.
-func TestPictureFollowsTheHolder(t *testing.T) {
+func TestTimelineBarsFollowAssignee(t *testing.T) {
 	const suspend = "everywhere:\n  suspend: {title: Dừng | Suspend, by: desk, suspends: Chờ tòa | Until the court rules}\n"
 	act := newFixtureWith(t, strings.Replace(permit, "everywhere:\n", suspend, 1))
 	number := act.fileCase("Trần Thị Nở")
@@ -73,7 +73,7 @@ func TestPictureFollowsTheHolder(t *testing.T) {
 // The leaders are allowed their first visit's limit, from Monday at 10:00 to Tuesday's close: 14 hours. They used two
 // on Monday, so their time runs out on Wednesday at 14:00. In all they use 42 hours, because 24 November is a holiday.
 // Chi held the case in every visit, so she answers for all 28 hours over.
-func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
+func TestTimelineShowsLoopAndWhoCausedDelay(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
 	for _, round := range [][2]int{{1, 2}, {5, 6}, {24, 216}} {
@@ -94,7 +94,7 @@ func TestPictureShowsTheLoopAndWhoLostTheTime(t *testing.T) {
 	b.Inspect("picture-loop")
 }
 
-func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
+func TestTimelineChargesMistakenEndingToItsAuthor(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
 	act.moveAt(1, number, "binh", "submit")
@@ -116,7 +116,7 @@ func TestPictureChargesAFalseEndingToWhoeverMadeIt(t *testing.T) {
 }
 
 // An examines and Bình signs, both at the desk. They send the case to and fro three times.
-func TestPictureShowsBothOfficersOfALoopInsideOneUnit(t *testing.T) {
+func TestTimelineShowsBothOfficersOfLoopInsideOneUnit(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.NewReplacer(
 		"Bình, roles: [desk]", "Bình, roles: [signer]",

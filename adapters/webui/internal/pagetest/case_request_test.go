@@ -11,7 +11,7 @@ import (
 
 // The procedure would ask the leaders for their opinion only on a high building. Bình asks them anyway, gives them
 // more time, and then recalls the request.
-func TestAnOfficerAsksExtendsAndRecallsOnTheCasePage(t *testing.T) {
+func TestOfficerCanSendExtendAndRecallOpinionRequest(t *testing.T) {
 	const consult = `  consult:
     owner: desk
     waits_for: child

@@ -14,7 +14,7 @@ import (
 
 // The desk is allowed 23 hours, and Bình has had the case for 32. Chi, who heads the unit above, excuses the nine that
 // are over, and then thinks better of it.
-func TestAHeadRulesFromARowOfTheAccount(t *testing.T) {
+func TestHeadCanExcuseOverrunFromTimeBreakdownRow(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
 	number := act.fileCase("Trần Thị Nở")
@@ -70,7 +70,7 @@ func TestAHeadRulesFromARowOfTheAccount(t *testing.T) {
 
 // Nobody holds the case in either visit to the desk, and the leaders have it in between. A period from the first visit
 // to the second would excuse their hour too, so the form begins with the longer visit.
-func TestTheRulingOfARowCoversNoStepBetweenItsVisits(t *testing.T) {
+func TestRulingFormExcludesStepsBetweenStateVisitsOfRow(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
 	number := act.fileCase("Trần Thị Nở")

@@ -114,7 +114,7 @@ func TestCasePageReadsItsCaseOnce(t *testing.T) {
 }
 
 // Everybody who sees a case sees its plain values. Only those who may read it see personal ones.
-func TestCasePageShowsItsValues(t *testing.T) {
+func TestCasePageShowsPersonalValuesOnlyToReaders(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"data:\n", "data:\n  fee: {type: money, title: Lệ phí | Fee}\n", "needs: [floors]", "needs: [floors, fee]").Replace(permit))
 	number := p.fileCase("Trần Thị Nở")
@@ -130,7 +130,7 @@ func TestCasePageShowsItsValues(t *testing.T) {
 
 // One button is filled and none stands beside it. The other moves are folded, the gravest last,
 // and impossible ones are not shown.
-func TestCasePageRanksItsMoves(t *testing.T) {
+func TestCasePageHighlightsMainTransitionAndCollapsesOthers(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.transition(number, "binh", "claim")
@@ -149,7 +149,7 @@ func TestCasePageRanksItsMoves(t *testing.T) {
 }
 
 // Once a head has erased a personal value, the journal names its field and links no file.
-func TestErasedValueLeavesThePage(t *testing.T) {
+func TestErasedValueDisappearsFromCasePage(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	page := p.submit("an", "/cases/"+number, url.Values{"do": {"erase"}, "etag": {p.etag(number)}, "value.field": {"owner"}, "value.reason": {"Theo yêu cầu"}})
@@ -178,7 +178,7 @@ func TestCityAuditorReadsAWardsCases(t *testing.T) {
 	p.expect(p.get(cityAdministrator, "/cases/"+number), http.StatusNotFound)
 }
 
-func TestAFormWithoutABaseIsShownAgain(t *testing.T) {
+func TestFormWithoutETagIsShownAgainAsStale(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	etag := p.etag(number)
@@ -200,7 +200,7 @@ func TestImpossibleCommandsAreRefused(t *testing.T) {
 }
 
 // Whoever has no work list still lands on a page that leads on.
-func TestEverybodyHasAFirstPage(t *testing.T) {
+func TestUserWithoutWorklistGetsUsefulHomePage(t *testing.T) {
 	p := newFixtureWithCity(t)
 	p.expect(p.get(cityAdministrator, "/"), http.StatusOK, "Vị trí công tác này không xử lý hồ sơ", `<a class="act" href="/procedures">`)
 	for _, who := range []string{cityAuditor, "thanh-pho:vinh"} { // each heads a unit
@@ -210,7 +210,7 @@ func TestEverybodyHasAFirstPage(t *testing.T) {
 }
 
 // The desk has no button that the engine would refuse.
-func TestDeskOffersOnlyPossibleMoves(t *testing.T) {
+func TestDeskOffersOnlyPossibleTransitions(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "      ask: {", "      hurry: {title: Trình gấp | Hurry, at_most: 1, to: sign}\n      ask: {", 1))
 	number := p.fileCase("Trần Thị Nở")
 	p.transition(number, "an", "claim")
@@ -280,7 +280,7 @@ func TestCounterListsWhomToCall(t *testing.T) {
 }
 
 // The count of a limit in hours is shown to the minute, without the calendar's version.
-func TestCasePageCountsHoursPlainly(t *testing.T) {
+func TestCasePageShowsHourlyLimitCalculationToTheMinute(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "within: 2 working days", "within: 2 working hours", 1))
 	p.check(p.Advance(t.Context(), monday.Add(1234567*time.Microsecond)))
 	page := p.get("an", "/cases/"+p.fileCase("Trần Thị Nở")+"?history")
@@ -292,7 +292,7 @@ func TestCasePageCountsHoursPlainly(t *testing.T) {
 
 // The replay is for all who see the case, its audit and hash for those who may audit. It reaches
 // the entries that have fallen due but are not written yet.
-func TestReplayIsAuditedForAuditorsOnly(t *testing.T) {
+func TestReplayShowsAuditResultOnlyToAuditors(t *testing.T) {
 	p := newFixtureWithCity(t)
 	number := p.fileCase("Trần Thị Nở")
 	address := "/cases/" + number + "?entry="

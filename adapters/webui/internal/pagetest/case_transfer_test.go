@@ -23,7 +23,7 @@ func (act *fixture) sendToWard(hours int, number, officer, ward string) engine.R
 	return result
 }
 
-func TestTheSenderOfATransferKnowsWhereTheCaseWent(t *testing.T) {
+func TestSendingWardSeesDestinationOfTransferredCase(t *testing.T) {
 	act := newReceivingWards(t)
 	number := act.fileCase("Vũ Văn Ba")
 	act.transition(number, "an", "submit")
@@ -51,7 +51,7 @@ func TestTheSenderOfATransferKnowsWhereTheCaseWent(t *testing.T) {
 	}
 }
 
-func TestTheReceiverOfATransferBeginsWithReasonAndFirstPromise(t *testing.T) {
+func TestReceivingWardSeesTransferReasonAndOriginalDueDateFirst(t *testing.T) {
 	act := newReceivingWards(t)
 	number := act.fileCase("Vũ Văn Ba")
 	act.transition(number, "an", "submit") // five working days from Monday 16 November
@@ -89,7 +89,7 @@ func TestCasePageListsEachPostponementWithItsOwnDate(t *testing.T) {
 		"18/11/2026 10:00, Transfer from Ward near: 8 h not counted towards the deadline, recorded by the office alone.")
 }
 
-func TestThePictureHasABarForEachEarlierCase(t *testing.T) {
+func TestTimelineHasBarForEachEarlierCase(t *testing.T) {
 	act := newReceivingWards(t)
 	act.sendToWard(1, act.fileCase("Vũ Văn Ba"), "an", "near")
 	act.sendToWard(2, "near-261116-0001", "an", "third")

@@ -46,7 +46,7 @@ func newPosting(t *testing.T, text string) (act *fixture, number string) {
 }
 
 // A posting offers no button while it runs. Afterwards it is the holder's work, and nobody is late.
-func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
+func TestPublicPostingStepShowsWhenItCanBeEnded(t *testing.T) {
 	act, number := newPosting(t, postedLicence)
 	listed := func() view.ListedCase {
 		work, err := act.in("xa-a").Cases(t.Context(), view.Query{Mine: "binh"})
@@ -77,7 +77,7 @@ func TestAPostingSaysWhenItCanBeEnded(t *testing.T) {
 }
 
 // The posting begins on Monday 16 November, so its fifteenth day is Tuesday 1 December.
-func TestAPostingOfTheShortFormEndsByItself(t *testing.T) {
+func TestShortFormPublicPostingEndsAutomatically(t *testing.T) {
 	const post = "  post: {waits_for: date, within: 15 ngày, duty: Niêm yết}\n"
 	act, number := newPosting(t, strings.Replace(licence, "  sign:", post+"  sign:", 1))
 
@@ -93,7 +93,7 @@ func TestAPostingOfTheShortFormEndsByItself(t *testing.T) {
 }
 
 // A case shows when its result became ready and when it actually ended.
-func TestAResultWaitsForItsOwner(t *testing.T) {
+func TestCasePageShowsResultReadyTimeSeparatelyFromEndTime(t *testing.T) {
 	text := strings.NewReplacer("stops: [done]", "stops: [collect]", "Ký | Sign, to: done", "Ký | Sign, to: payment", "  done: {", `  payment:
     owner: desk
     waits_for: applicant

@@ -22,7 +22,7 @@ import (
 )
 
 // Law 9: what an applicant reads, through the API or the public pages, does not grow with the history of the ward.
-func TestAnApplicantsRequestCostsWhatItAsksFor(t *testing.T) {
+func TestApplicantRequestCostDoesNotGrowWithWardHistory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		short := newWardWithApplicants(t, 5, time.November)
 		long := newWardWithApplicants(t, 5, time.September, time.October, time.November)
@@ -35,7 +35,7 @@ func TestAnApplicantsRequestCostsWhatItAsksFor(t *testing.T) {
 }
 
 // Law 9: no GET route for applicants calls the store for each case of a login.
-func TestAnApplicantsPageCostsTheSameForFiveCasesAsForForty(t *testing.T) {
+func TestApplicantPageStoreCallsDoNotGrowWithCaseCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		few := newWardWithApplicants(t, 5)
 		many := newWardWithApplicants(t, 40)

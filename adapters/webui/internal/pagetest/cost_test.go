@@ -74,7 +74,7 @@ var refusedRoutes = []string{
 //
 // Both tests of cost stop the machine's time. The engine reads the names of officers again after some seconds, which
 // would otherwise be counted in a request of one ward and not of the other.
-func TestARequestCostsWhatItAsksFor(t *testing.T) {
+func TestRowsReadPerRequestDoNotGrowWithHistory(t *testing.T) {
 	testenv.NeedFull(t)
 	synctest.Test(t, compareHistories)
 }
@@ -128,7 +128,7 @@ var pageQueries = map[string][]string{
 
 // Law 9: no GET route of the API or the web UI calls the store for each case that it shows or counts.
 // In the everyday run, each route is requested with its first query, and at the last stage only.
-func TestAPageCostsTheSameForFiveCasesAsForForty(t *testing.T) { synctest.Test(t, compareFewAndMany) }
+func TestStoreCallsPerPageDoNotGrowWithCaseCount(t *testing.T) { synctest.Test(t, compareFewAndMany) }
 
 func compareFewAndMany(t *testing.T) {
 	few := newWardWithCases(t, 5)
@@ -458,7 +458,7 @@ func (w *costWard) answerFinding(number string) {
 }
 
 // routes returns the paths of all GET routes for officers. Those for applicants have tests of their own, which begin
-// with [TestAnApplicantsRequestCostsWhatItAsksFor].
+// with [TestApplicantRequestCostDoesNotGrowWithWardHistory].
 func (w *costWard) routes() []string {
 	paths := slices.DeleteFunc(w.apiRoutes(), isApplicantsRoute)
 	for _, pattern := range mountedRoutes(w.t) {

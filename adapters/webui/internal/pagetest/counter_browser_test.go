@@ -288,7 +288,7 @@ func TestCounterIsTheHomeOfClerksOnly(t *testing.T) {
 	}
 }
 
-func TestCounterSectionsAndButtons(t *testing.T) {
+func TestCounterShowsTabsAndRecentlyUsedProcedures(t *testing.T) {
 	c := newBusyCounter(t)
 	home := c.get("em", "/reception?tab=unknown")
 	c.expect(home, http.StatusOK, "Cần làm 1", "Chờ trả kết quả 1", "Chờ bổ sung 1", "Nộp trực tuyến ngày 01/12", `value="desk" checked`)

@@ -133,7 +133,7 @@ func (act *fixture) visit(user, pattern, district, ref string) string {
 	return strings.ReplaceAll(answer, ref, "REF")
 }
 
-func TestEveryPageKeepsToTheRightsOfAReceivingDesk(t *testing.T) {
+func TestEveryPageEnforcesRightsOfReceivingDesk(t *testing.T) {
 	routes := mountedRoutes(t)
 	for _, pattern := range routes {
 		if !slices.Contains(routesForTakenIn, pattern) && !slices.Contains(routesWithoutTakenIn, pattern) {
@@ -244,7 +244,7 @@ func TestDeskReceivesForAnotherWard(t *testing.T) {
 }
 
 // The clerk chooses the competent ward within the form, so a wrong choice must not lose what they have typed.
-func TestCounterKeepsTheFormThatAnotherWardCannotTake(t *testing.T) {
+func TestCounterKeepsFormInputWhenChosenWardCannotAcceptIt(t *testing.T) {
 	act := newReceivingWards(t)
 	form := url.Values{"procedure": {"permit"}, "district": {"far"}, "id": {"1"}, "value.owner": {"Đỗ Minh"}}
 	act.expect(act.post("near:binh", "/reception", form), http.StatusForbidden, `value="Đỗ Minh"`, `class="notice is-error"`)

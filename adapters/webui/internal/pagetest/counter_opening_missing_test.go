@@ -43,7 +43,7 @@ func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
 	c.expect(c.get("em", "/reception?q="+listed.Cases[0].Number), http.StatusOK, "Đã bổ sung")
 }
 
-func TestTheCounterOffersToAskWhileADocumentIsUnticked(t *testing.T) {
+func TestCounterOffersSupplementRequestWhileDocumentIsUnticked(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	c := busyCounter{fixture: newEmptyWard(t)}
 	b, home := c.browseMetered()

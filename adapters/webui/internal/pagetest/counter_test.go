@@ -45,7 +45,7 @@ func TestTheSetUpOffersCounterHours(t *testing.T) {
 	}
 }
 
-func TestTheCounterShowsWhatTheClerkMustDo(t *testing.T) {
+func TestCounterInboxListsOnlyCasesAwaitingClerk(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Mai Thị Hoa")
 	inbox := func() response {
@@ -61,7 +61,7 @@ func TestTheCounterShowsWhatTheClerkMustDo(t *testing.T) {
 	act.expect(act.row(inbox(), "queued-"+number), http.StatusOK, "Mai Thị Hoa", "Bị trả lại 1 lần")
 }
 
-func TestTheCounterFindsWhatPeopleSayAndShow(t *testing.T) {
+func TestCounterSearchAcceptsInformalNumbersAndProcedureNames(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileForSignature(2)[0]
 	search := func(text string) response { return act.get("an", "/reception?q="+url.QueryEscape(text)) }

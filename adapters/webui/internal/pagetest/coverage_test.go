@@ -52,7 +52,7 @@ wards:
 	return p
 }
 
-func TestFromAnImportThroughAPilotToIdenticalWards(t *testing.T) {
+func TestImportedProcedureIsPilotedThenRolledOutToAllWards(t *testing.T) {
 	b, p := browsertest.Start(t), newStandardProvince(t, 12)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, jurist)))
@@ -111,7 +111,7 @@ func TestFromAnImportThroughAPilotToIdenticalWards(t *testing.T) {
 	b.Expect("All 12 wards are identical.", "0 procedures are in force")
 }
 
-func TestCoverageShowsAStormToAnyClerk(t *testing.T) {
+func TestCoveragePageShowsWardClosureAsExceptionToAnyClerk(t *testing.T) {
 	p := newStandardProvince(t, 3)
 	p.expect(p.get("xa-1:an", "/coverage"), http.StatusOK, "Cả 3 xã, phường")
 
@@ -119,7 +119,7 @@ func TestCoverageShowsAStormToAnyClerk(t *testing.T) {
 	p.expect(p.get("xa-1:an", "/coverage"), http.StatusOK, "1 ngoại lệ", "19/11/2026: “Bão số 9”", "Xã 2")
 }
 
-func TestARoleThatNoTitleSuggestsIsAskedForBeforeAnyConfirmation(t *testing.T) {
+func TestUnmatchedRoleMustBeBoundBeforeConfirmation(t *testing.T) {
 	p := newStandardProvince(t, 2)
 	draft := source.File{Name: "draft.yaml", Text: []byte(strings.Replace(permit, "procedure: permit", "procedure: draft", 1))}
 	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(permit)}, draft)

@@ -142,7 +142,7 @@ func TestAPrintedRowCannotBeRemovedBeforeAHeadingIsFound(t *testing.T) {
 	s.expectNone(s.page, `name="remove"`)
 }
 
-func TestAKeptTotalIsAskedAboutAgainWhenItsSumChanges(t *testing.T) {
+func TestAcceptedAnnexTotalIsQuestionedAgainWhenSumChanges(t *testing.T) {
 	s := openAnnex(newFixture(t), "5 ngày", "6 ngày")
 	s.press("confirm", "11")
 	s.press("edit", "8")
@@ -152,7 +152,7 @@ func TestAKeptTotalIsAskedAboutAgainWhenItsSumChanges(t *testing.T) {
 	s.expectOpen("11")
 }
 
-func TestAStepThatNamesNobodyNeedsAnAnswer(t *testing.T) {
+func TestAnnexStepWithoutActorRequiresAnswer(t *testing.T) {
 	s := openAnnex(newFixture(t), "Chuyên viên Phòng Kinh tế", "") // with one actor fewer, the step is row 7
 	s.press("confirm", "7")
 	s.expect(s.page, http.StatusUnprocessableEntity, "Hãy chọn vai trò")
@@ -162,7 +162,7 @@ func TestAStepThatNamesNobodyNeedsAnAnswer(t *testing.T) {
 	s.expectFile("owner: head")
 }
 
-func TestAFormCannotMultiplyALongValueByALongListOfRows(t *testing.T) {
+func TestAnnexFormCannotAmplifyLongValueAcrossManyRows(t *testing.T) {
 	s := openAnnex(newFixture(t))
 	page := s.pressAnnex("an", s.page, "kind."+strings.Repeat("8-", 20_000)+"8", strings.Repeat("x", 20_000))
 	s.expect(page, http.StatusUnprocessableEntity, "quá lớn")

@@ -115,7 +115,7 @@ func (act *fixture) publishedFiles() map[string]string {
 	return files
 }
 
-func TestTheBrowserAndAWorkbookGiveEqualFiles(t *testing.T) {
+func TestAnnexAnsweredInBrowserOrWorkbookGivesSameFiles(t *testing.T) {
 	inBrowser := newProvinceWithBodies(t, 1)
 	user := jurist
 	b, site := inBrowser.browse(&user)
@@ -175,7 +175,7 @@ func TestTheBrowserAndAWorkbookGiveEqualFiles(t *testing.T) {
 	}
 }
 
-func TestAnAnnexKeepsItsButtonsWhileItsPageStays(t *testing.T) {
+func TestAnnexButtonsStayEnabledAfterDownloadOrPreview(t *testing.T) {
 	user := jurist
 	b, site := newProvince(t, 1).browse(&user)
 	b.Open(site + annexURL + "?lang=en")
@@ -236,7 +236,7 @@ func correctLandWorkbook(act *fixture, workbook []byte) []byte {
 }
 
 // A procedure with an open question is not published, and neither is any without a decision or without the right.
-func TestOnlyWhatIsReadyIsPublished(t *testing.T) {
+func TestAnnexPublishingRequiresAnswersDecisionAndPermission(t *testing.T) {
 	p := newProvince(t, 1)
 	page := p.post(jurist, annexURL, url.Values{"pasted": {decisionAnnex(2) + strings.ReplaceAll(treeAnnex, "\t", ";")}})
 	p.expect(page, http.StatusOK, "Đã đọc 3 thủ tục", "2 thủ tục đã sẵn sàng")
@@ -271,7 +271,7 @@ func TestOnlyWhatIsReadyIsPublished(t *testing.T) {
 }
 
 // An office counts as bound before any procedure in force uses it.
-func TestAnOfficeThatNoDistrictHasBoundIsNamed(t *testing.T) {
+func TestAnnexPageNamesOfficeThatNoDistrictHasBound(t *testing.T) {
 	const unbound = "Chưa địa phương nào gắn"
 	p := newProvince(t, 1)
 	page := p.confirmAll(jurist, p.post(jurist, annexURL, url.Values{"pasted": {landAnnex}}))
@@ -310,7 +310,7 @@ func TestAnnexAccountsForEveryTable(t *testing.T) {
 	p.expect(p.get("an", withheld), 200, "xét tuyển")
 }
 
-func TestAHeadingThatWasNotFoundCanBeMarked(t *testing.T) {
+func TestUndetectedAnnexHeadingCanBeMarkedManually(t *testing.T) {
 	p := newFixture(t)
 	page := p.post("an", annexURL, url.Values{"pasted": {strings.Replace(decisionAnnex(1), ";Thời gian\n", ";Số ngày\n", 1)}})
 	p.expect(page, http.StatusOK, "Đã đọc 0 thủ tục")
@@ -318,7 +318,7 @@ func TestAHeadingThatWasNotFoundCanBeMarked(t *testing.T) {
 }
 
 // The worksheet of a form is checked like a file, and a refusal does not lose it.
-func TestAFaultyWorksheetIsRefused(t *testing.T) {
+func TestInvalidWorksheetIsRefusedAndKeptInForm(t *testing.T) {
 	const refused = http.StatusUnprocessableEntity
 	p := newFixture(t)
 	page := p.confirmAll("an", p.post("an", annexURL, url.Values{"pasted": {landAnnex}}))
@@ -351,7 +351,7 @@ func TestAFaultyWorksheetIsRefused(t *testing.T) {
 	}
 }
 
-func TestThePageOfADecisionInProseSaysThatOnlyTablesAreRead(t *testing.T) {
+func TestAnnexPageExplainsThatOnlyTablesAreRead(t *testing.T) {
 	const prose = "1. Cấp lại giấy phép\nBước 1: Bộ phận Một cửa tiếp nhận.\nBước 2: Chủ tịch UBND xã ký duyệt.\n"
 	p := newFixture(t)
 
@@ -360,7 +360,7 @@ func TestThePageOfADecisionInProseSaysThatOnlyTablesAreRead(t *testing.T) {
 }
 
 // A province's annex has some 2,000 rows, but its form has inputs only for those on show.
-func TestALongAnnexFitsTheForm(t *testing.T) {
+func TestLongAnnexFormHasInputsOnlyForVisibleRows(t *testing.T) {
 	testenv.NeedFull(t)
 	p := newFixture(t)
 	var text strings.Builder

@@ -50,7 +50,7 @@ func TestACatalogueSheetIsPublishedInTheBrowser(t *testing.T) {
 	b.Expect("2 procedures")
 }
 
-func TestAnImportListsAtMost100Faults(t *testing.T) {
+func TestImportListsAtMost100Diagnostics(t *testing.T) {
 	act := newFixture(t)
 	expectListed := func(pasted, diag string, want int, texts ...string) {
 		t.Helper()

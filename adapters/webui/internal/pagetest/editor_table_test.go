@@ -54,7 +54,7 @@ func sent(on response, field string) url.Values {
 }
 
 // The table and the file are two views of one draft. Neither loses a mistake, or what the other shows.
-func TestProcedureIsMendedAsATable(t *testing.T) {
+func TestEditorTableAndFileViewsEditSameDraft(t *testing.T) {
 	p := newFixture(t)
 	imported := p.confirmAll("an", p.post("an", "/editor/annex", url.Values{"pasted": {treeAnnex}}))
 	page := p.submit("an", "/editor", sent(imported, "text"))

@@ -47,7 +47,7 @@ func (act *fixture) submit(officer, address string, form url.Values) response {
 }
 
 // Linter faults link to their lines, and a copy becomes the next version.
-func TestEditorSaysWhatTheLinterSays(t *testing.T) {
+func TestEditorLinksLinterDiagnosticsToTheirLines(t *testing.T) {
 	p := newFixture(t)
 	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "Tên thủ tục, dự thảo phiên bản 1")
 	page := p.get("an", "/editor?from=permit")
@@ -88,7 +88,7 @@ states:
 }
 
 // Bình is an officer of the division whose step belongs to officer@kinh_te.
-func TestATrialOffersThoseWhoHaveARankInABody(t *testing.T) {
+func TestTrialRunOffersOfficersWithRankInBody(t *testing.T) {
 	p, _ := newLicence(t)
 	page := p.get("an", "/editor/walk?from=permit")
 	p.expect(page, http.StatusOK, `<option value="binh">Lê Thị Bình, Phòng Kinh tế</option>`)
@@ -96,7 +96,7 @@ func TestATrialOffersThoseWhoHaveARankInABody(t *testing.T) {
 
 // A trial uses the ward's officers. Each request replays all steps against the current
 // file, and the ward's data is untouched.
-func TestProcedureIsTriedBeforeItRuns(t *testing.T) {
+func TestTrialRunOfDraftLeavesWardDataUnchanged(t *testing.T) {
 	p := newFixture(t)
 	walk := func(on response, more url.Values, words ...string) response {
 		t.Helper()
@@ -179,7 +179,7 @@ func TestPackedFormMayHaveAnEmptyField(t *testing.T) {
 	p.expect(p.get("an", "/editor/walk?form="+base64.RawURLEncoding.EncodeToString(packed.Bytes())), 200, "Cần xem lại: chủ hộ.")
 }
 
-func TestTheEditorAbroadBeginsInPlainEnglish(t *testing.T) {
+func TestEditorStartsWithEnglishTemplateOutsideVietnam(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.NewReplacer("xa-a", "shire", "calendar: vietnam", "calendar: england").Replace(wardFile))
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/editor", nil)

@@ -27,7 +27,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-func TestADayOffOfTheProvinceShowsTheCasesOfItsWards(t *testing.T) {
+func TestProvinceDayOffPreviewListsAffectedCasesOfWards(t *testing.T) {
 	const wards = 12
 	b, p := browsertest.Start(t), newStandardProvince(t, wards)
 	files := []source.File{{Name: "letter.yaml", Text: []byte(letter)}}
@@ -60,7 +60,7 @@ func TestADayOffOfTheProvinceShowsTheCasesOfItsWards(t *testing.T) {
 	}
 }
 
-func TestAProcedureIsNotTakenForADistrictFile(t *testing.T) {
+func TestProcedureFileIsNotMistakenForDistrictFile(t *testing.T) {
 	p := newStandardProvince(t, 1)
 	p.expect(p.post(jurist, "/admin/file", url.Values{"text": {letter}}), http.StatusUnprocessableEntity, "là tệp thủ tục")
 }

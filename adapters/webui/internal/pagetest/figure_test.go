@@ -107,7 +107,7 @@ func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
 }
 
 // Vũ Nam's case has gone to the signer and back several times, so it has more steps and moves than one.
-func TestAFigureThatCountsNoCasesAlsoSaysHowManyCasesItHas(t *testing.T) {
+func TestListBehindStepOrTransitionCountAlsoShowsCaseCount(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")
 	for range 2 {
@@ -123,7 +123,7 @@ func TestAFigureThatCountsNoCasesAlsoSaysHowManyCasesItHas(t *testing.T) {
 }
 
 // Chi has 8 hours to sign. She took 16 for each of six cases, and has had Hải's for 64.
-func TestAListByExcessShowsTheExcessOfEachCase(t *testing.T) {
+func TestListByOverrunShowsOverrunOfEachCase(t *testing.T) {
 	p := newSlowSigner(t)
 	page := p.getInEnglish("chi", "/cases?overrun_in=2026-W48&charged=chi")
 	const whose = " of excess in working time, charged to "

@@ -33,7 +33,7 @@ func unknownButtons(guide, source string) (unknown []string) {
 	return unknown
 }
 
-func TestTheGuideNamesWhatThePagesHave(t *testing.T) {
+func TestGuideQuotesOnlyLabelsThatPagesHave(t *testing.T) {
 	act := newFixture(t)
 	read := func(pattern string) (all string) {
 		names, _ := filepath.Glob(filepath.Join("../..", pattern))

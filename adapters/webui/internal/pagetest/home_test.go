@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestSomebodyWithoutARoleInAProcedureLandsOnThePageOfTheirJob(t *testing.T) {
+func TestUserWithoutProcedureRoleLandsOnPageForTheirJob(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "roles: {desk:", `  van-phong:
     title: Văn phòng | Office
@@ -29,7 +29,7 @@ roles: {administrator: [van-phong], auditor: [van-phong], desk:`, 1))
 }
 
 // Bình is an officer of the division whose step belongs to officer@kinh_te.
-func TestSomebodyWithARankInABodyLandsOnTheirWork(t *testing.T) {
+func TestUserWithRankInBodyLandsOnWorklist(t *testing.T) {
 	act, _ := newLicence(t)
 	if got := act.get("binh", "/?signed-in").Header().Get("Location"); got != "/" {
 		t.Errorf("Bình lands on %q, want her work list", got)

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestTheMainBarAndTheMenuFollowTheRole(t *testing.T) {
+func TestNavigationBarAndMenuDependOnRole(t *testing.T) {
 	act, _ := newAdministered(t)
 	address := regexp.MustCompile(`<a href="(/[a-z]*)"`)
 	addresses := func(markup string) string {

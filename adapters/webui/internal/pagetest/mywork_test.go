@@ -116,7 +116,7 @@ func TestTheWorkListHasTabsAndPages(t *testing.T) {
 	}
 }
 
-func TestAMoveReturnsToTheTabAndThePageOfItsRow(t *testing.T) {
+func TestTransitionRedirectsBackToSameWorklistTabAndPage(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(25)
 	act.transition(numbers[0], "chi", "send_back")
@@ -134,7 +134,7 @@ func TestAMoveReturnsToTheTabAndThePageOfItsRow(t *testing.T) {
 	act.expectRows(act.press("chi", secondPage, numbers[23], "sign", nil), numbers[24])
 }
 
-func TestAMoveReturnsToNoOtherSite(t *testing.T) {
+func TestTransitionNeverRedirectsToAnotherSite(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Lý Thu")
 	done := act.post("an", "/cases/"+number, url.Values{"do": {"submit"}, "etag": {act.etag(number)}, "from": {"//example.org/?tab=unit"}})
@@ -151,7 +151,7 @@ func TestAConfirmationHasNoLinkToTheOtherLanguage(t *testing.T) {
 	act.expectNone(act.post("an", "/many", url.Values{"case": {act.selected(number)}}), "lang=en")
 }
 
-func TestTheCountdownAboveTheDueDateIsTheApplicants(t *testing.T) {
+func TestRowShowsCaseCountdownSeparatelyFromStepCountdown(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	number := act.fileCase("Mai Thị Hoa")
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
@@ -165,7 +165,7 @@ func TestTheCountdownAboveTheDueDateIsTheApplicants(t *testing.T) {
 	}
 }
 
-func TestARequestIsARowWithTheAskingOfficeAndItsOwnDueDate(t *testing.T) {
+func TestWorklistRowOfRequestShowsRequestingOfficeAndOwnDueDate(t *testing.T) {
 	act := newFixtureWith(t, strings.NewReplacer(
 		"      measure:", "      consult: {title: Hỏi | Consult, to: consulting}\n      measure:",
 		"  supplement:\n", `  consulting:
@@ -187,7 +187,7 @@ func TestARequestIsARowWithTheAskingOfficeAndItsOwnDueDate(t *testing.T) {
 	act.expectRows(waiting, number)
 }
 
-func TestACaseThatChangedIsNotSignedWithTheRest(t *testing.T) {
+func TestBulkSigningSkipsCaseThatChanged(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(2)
 	form := url.Values{"do": {"sign"}, "case": {act.selected(numbers[0]), act.selected(numbers[1])}}
@@ -205,7 +205,7 @@ func TestACaseThatChangedIsNotSignedWithTheRest(t *testing.T) {
 	act.expectSigned(1)
 }
 
-func TestAConfirmationSendsNoCaseThatItDoesNotList(t *testing.T) {
+func TestBulkConfirmationSubmitsOnlyListedCases(t *testing.T) {
 	act := newFixture(t)
 	own := act.fileCase("Lý Thu")
 	others := act.fileCase("Mai Thị Hoa")
@@ -291,7 +291,7 @@ func TestASubstituteSignsOwnAndOthersCasesTogether(t *testing.T) {
 }
 
 // The second case is selected for another officer, and so is sent after the first has been signed.
-func TestACaseThatIsNotFoundDoesNotHideThatOthersWereSigned(t *testing.T) {
+func TestBulkSigningReportsSuccessesDespiteMissingCase(t *testing.T) {
 	act := newFixture(t)
 	all := act.selected(act.fileForSignature(1)[0]) + ",261116-0099 1-0123456789abcdef an"
 	page := act.post("chi", "/many", url.Values{"all": {all}, "do": {"sign"}, "confirmed": {"1"}})
@@ -299,7 +299,7 @@ func TestACaseThatIsNotFoundDoesNotHideThatOthersWereSigned(t *testing.T) {
 	act.expectSigned(1)
 }
 
-func TestTheBarOffersWhatAllSelectedCasesAllow(t *testing.T) {
+func TestBulkActionBarOffersOnlyActionsAllSelectedCasesAllow(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "officers: {chi:", "officers: {binh: {name: Lê Thị Bình, roles: [signer]}, chi:", 1))
 	toSign := act.fileForSignature(1)[0]
@@ -322,7 +322,7 @@ func TestTheBarOffersWhatAllSelectedCasesAllow(t *testing.T) {
 }
 
 // The one action is Enter. Namesakes need no further click, because each row has the holder and the due date.
-func TestAnApplicantIsAnsweredInOneAction(t *testing.T) {
+func TestApplicantsCaseStatusIsFoundWithOneKeypress(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	act.transition(act.fileCase("Ngô Thu"), "binh", "claim")
 	act.transition(act.fileCase("Ngô Nam"), "an", "submit")
@@ -379,7 +379,7 @@ func TestAWorkListReadsOnlyItsRowsAndTheirRelatives(t *testing.T) {
 }
 
 // One node only reads, while another does all the work. The outline from its memory must equal the full lists.
-func TestTheOutlineFollowsOtherNodesAndTheTime(t *testing.T) {
+func TestCachedWorklistTracksOtherNodesAndPassingTime(t *testing.T) {
 	writer := newFixture(t)
 	ward := strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1) +
 		`leave: [{officer: an, from: "2026-11-30", to: "2026-11-30", hours: ["13:00-17:00"]}]`

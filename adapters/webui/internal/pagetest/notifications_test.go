@@ -22,7 +22,7 @@ func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
 }
 
 // A clerk chooses notifications, without scripts. With them, the desk follows by itself.
-func TestPeopleAreToldInTheBrowser(t *testing.T) {
+func TestClerkChoosesNotificationsAndDeskUpdatesInBrowser(t *testing.T) {
 	b, p := browsertest.Start(t), newFixture(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "binh")))

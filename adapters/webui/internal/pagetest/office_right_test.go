@@ -62,7 +62,7 @@ func newAskingWard(t *testing.T) (act *fixture, asking, confidential engine.Resu
 	return act, asking, confidential
 }
 
-func TestEveryPageOfTheAskingCaseRefusesTheAskedOffice(t *testing.T) {
+func TestConsultedOfficeIsRefusedOnEveryPageOfRequestingCase(t *testing.T) {
 	act, asking, confidential := newAskingWard(t)
 	const missing = "xa-a-261116-0099"
 

@@ -65,7 +65,7 @@ func newWardAtMeeting(t *testing.T) (p *fixture, overdue string) {
 
 const leadersAtMeeting = "Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 49 h"
 
-func TestTheMeetingOpensOnTheLastFourWeeks(t *testing.T) {
+func TestMeetingPageDefaultsToLastFourWeeks(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	const scope = "?district=xa-a&period=2026-W45..2026-W48"
 	page := p.getInEnglish("chi", "/city")
@@ -124,7 +124,7 @@ func TestAUnitUnfoldsOnlyIntoOfficersWhoseWorkLogsTheUserMayRead(t *testing.T) {
 	p.followFigures("binh", "/city", 8)
 }
 
-func TestMyUnitHasTheRowsOfTheMeeting(t *testing.T) {
+func TestMyUnitPageShowsSameRowsAsMeetingPage(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	page := p.getInEnglish("chi", "/?tab=unit")
 	p.expectLines(page, leadersAtMeeting, "Phạm Chi 1 1 49 h")
@@ -193,7 +193,7 @@ func newCrowdedWard(t *testing.T) *fixture {
 	return p
 }
 
-func TestTheMeetingPrintsOnOneSheet(t *testing.T) {
+func TestMeetingPagePrintsOnOneSheet(t *testing.T) {
 	b := browsertest.Start(t)
 	p := newCrowdedWard(t)
 	p.followFigures("chi", "/city", 20)
@@ -226,7 +226,7 @@ func TestTheMeetingPrintsOnOneSheet(t *testing.T) {
 	b.Inspect("my-unit")
 }
 
-func TestAPastPeriodSaysWhichFiguresAreOfToday(t *testing.T) {
+func TestOverviewOfPastPeriodMarksCurrentFigures(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	const mark = `<span class="tag">hôm nay, không theo kỳ</span>`
 	p.expect(p.get("chi", "/city?period=2026-W47"), http.StatusOK,
@@ -240,7 +240,7 @@ func TestAPastPeriodSaysWhichFiguresAreOfToday(t *testing.T) {
 }
 
 // The desk and the signer of this ward each did 30 steps without excess.
-func TestAUnitWithoutExcessIsPraised(t *testing.T) {
+func TestUnitWithoutOverrunIsPraised(t *testing.T) {
 	p := newComparedTown(t)
 	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps, no case made late")
 }

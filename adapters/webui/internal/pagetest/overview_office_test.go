@@ -54,7 +54,7 @@ func newSurveyedWard(t *testing.T, permit string) *fixture {
 
 // A case goes to an office of another district at 9:00 on Monday 16 November. The office has one day, and the result is
 // due on Wednesday, in week 47. A week later the office has had five days, so it is four over.
-func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
+func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 	p := newSurveyedWard(t, surveyedPermit)
 	number := p.fileCase("Trần Thị Nở")
 	p.transition(number, "an", "send")
@@ -83,7 +83,7 @@ func TestTheMeetingShowsTheDelayOfAnOfficeInAnotherDistrict(t *testing.T) {
 }
 
 // Chi's excess is six days and an hour. She excuses Wednesday and Thursday.
-func TestTheUnitsAddUpToTheChartAfterARuling(t *testing.T) {
+func TestUnitOverrunsAddUpToChartAfterRuling(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	_, err := p.in("xa-a").Do(t.Context(), overdue, engine.Command{
 		Event: engine.Rule, Actor: "chi",

@@ -95,7 +95,7 @@ func TestAWardWithoutARateIsSortedLast(t *testing.T) {
 	}
 }
 
-func TestLinksKeepThePeriod(t *testing.T) {
+func TestOverviewLinksKeepSelectedPeriod(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	const scope = "?district=xa-a&period=2026-11"
 	p.expect(p.get("chi", "/city"+scope), http.StatusOK,

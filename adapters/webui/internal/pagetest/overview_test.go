@@ -50,7 +50,7 @@ func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 	return p, overdue
 }
 
-func TestAWardsOverviewAnswers(t *testing.T) {
+func TestWardOverviewShowsFiguresOfPeriodAndRejectsInvalidPeriod(t *testing.T) {
 	empty := newFixture(t).get("an", "/city")
 	if !strings.Contains(empty.text, "Chưa có hồ sơ nào để báo cáo") || strings.Contains(empty.text, "<table") {
 		t.Errorf("without cases:\n%s", empty.text)
@@ -74,7 +74,7 @@ func TestAWardsOverviewAnswers(t *testing.T) {
 	}
 }
 
-func TestTheOverviewOpensInExcel(t *testing.T) {
+func TestOverviewDownloadsAsExcelWorkbook(t *testing.T) {
 	p, _ := newBusyWard(t)
 	p.load(strings.Replace(wardFile, "title: Lãnh đạo |", "title: =Lãnh <đạo> & |", 1))
 	book, err := excelize.OpenReader(p.get("an", "/city/excel?period=2026-11").Body)
@@ -102,7 +102,7 @@ func TestTheOverviewOpensInExcel(t *testing.T) {
 	}
 }
 
-func TestThePageTheMessageAndTheWorkbookAgree(t *testing.T) {
+func TestOverviewPageMessageAndWorkbookAgree(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "đúng hạn đạt 100,0%", "Hôm nay 1 hồ sơ quá hạn",
 		"\n1 hồ sơ quá hạn", overdue+" (")
@@ -165,7 +165,7 @@ func (act *fixture) workIn(district string, events ...string) string {
 }
 
 // The figures of many wards follow their lists, although not every ward is counted at every request.
-func TestCityOfManyDistricts(t *testing.T) {
+func TestCityOverviewFiguresMatchCaseListsOfManyWards(t *testing.T) {
 	p := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2, "xa-d": 1, "xa-e": 3, "xa-f": 2, "xa-g": 1})
 	page := p.get("dung", "/city")
 	p.expect(page, 200, "8 địa phương", ">Xã xa-h</a>") // two have had no case
@@ -195,7 +195,7 @@ func TestCityOfManyDistricts(t *testing.T) {
 	p.followFigures("dung", "/city?period=2026", 10)
 }
 
-func TestAFigureOpensAllItsCases(t *testing.T) {
+func TestOverviewFigureLinksToAllItsCases(t *testing.T) {
 	p := newFixture(t)
 	for range 120 {
 		p.fileCase("Lê Văn Tám")
@@ -205,7 +205,7 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 	p.followFigures("chi", "/city", 1)
 }
 
-func TestTheOverviewInABrowser(t *testing.T) {
+func TestOverviewPassesBrowserChecksAndWorksByKeyboard(t *testing.T) {
 	ward, _ := newBusyWard(t)
 	town := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2})
 	town.workIn("xa-d", "submit", "sign")
@@ -257,7 +257,7 @@ func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
 }
 
 // The signature was due on Tuesday the 17th, and the result is due on Monday the 23rd.
-func TestTheMessageCountsAResultThatIsDueBehindALateStep(t *testing.T) {
+func TestOverviewMessageCountsDueResultDespiteLateStep(t *testing.T) {
 	p := newFixture(t)
 	p.transition(p.fileCase("Mai Thị Hoa"), "an", "submit")
 

@@ -143,7 +143,7 @@ func (act *fixture) fileAs(officer, name, applicant string) string {
 
 // A child case can be in another ward, where the same officer id names someone else.
 // Users cannot learn that a case exists if they may not see it.
-func TestNobodyActsInAnotherWard(t *testing.T) {
+func TestOfficerCannotActOnOrDiscoverCaseOfAnotherWard(t *testing.T) {
 	p := newSampleWard(t)
 	file, err := procedures.District("xa-dong-anh")
 	p.check(err)
@@ -174,7 +174,7 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	}
 }
 
-func TestTheDeskOfASampleWard(t *testing.T) {
+func TestDeskOfSampleWardListsWaitingWork(t *testing.T) {
 	p := newSampleWard(t)
 	p.expect(p.get("em", "/"), 200, "9 việc đang chờ", "Phạm Quang Lan", "chưa phân công")
 	p.pictures("em", "/", "/reception", "/city")
@@ -184,7 +184,7 @@ func TestTheDeskOfASampleWard(t *testing.T) {
 var heredoc = regexp.MustCompile(`(?s)cat > (\w+\.yaml) <<'END'\n(.*?)END\n`)
 
 // The page of the tutorial's case CAFE-2 shows its loop.
-func TestThePageOfTheTutorialsCase(t *testing.T) {
+func TestPageOfTutorialCaseShowsItsLoop(t *testing.T) {
 	const docs = "../../../../cmd/motcua/docs/"
 	p := &fixture{t: t}
 	tutorial, err := os.ReadFile(docs + "tutorial.md")

@@ -69,7 +69,7 @@ func decisionAnnex(n int) (annex string) {
 }
 
 // A decision takes six actions, without YAML, shell or scripts.
-func TestADecisionIsOneAct(t *testing.T) {
+func TestDecisionIsPublishedAndAdoptedInSixActions(t *testing.T) {
 	const tables, wards = 4, 3
 	b, p := browsertest.Start(t), newStandardProvince(t, wards)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -152,7 +152,7 @@ func TestADecisionIsOneAct(t *testing.T) {
 var confirmation = regexp.MustCompile(`name="sure" value="([^"]*)"`)
 
 // Nothing is recorded but what was previewed, and only by an administrator of the wards.
-func TestAdoptionIsPreviewedAndKeepsToTheRights(t *testing.T) {
+func TestAdoptionRequiresPreviewAndAdministrator(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 3)
 	second := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
@@ -206,7 +206,7 @@ func TestEditorComparesADraftWithTheUsualVersion(t *testing.T) {
 	p.expect(p.submit(jurist, "/editor", draft), 200, "So với phiên bản 1", "1 thay đổi")
 }
 
-func TestAnAnnexSaysWhatItLeavesAsItIs(t *testing.T) {
+func TestAnnexPageReportsProceduresThatItDoesNotAdopt(t *testing.T) {
 	p := newProvinceWithBodies(t, 1)
 	ofProvince := strings.NewReplacer("loại 1", "của sở", "1.900001", "1.900009", "Chủ tịch UBND xã", "Giám đốc Sở Y tế").Replace(decisionAnnex(1))
 	annex := url.Values{"pasted": {decisionAnnex(1) + "THỦ TỤC CẤP TỈNH\n" + ofProvince}, "decision": {"12/QĐ-UBND"}, "from": {"2027-02-01"}}
@@ -230,7 +230,7 @@ func TestAmendedCasesCanBeMigrated(t *testing.T) {
 }
 
 // Drafts and links start from the version in force, not from a later one that is only published.
-func TestPagesBuildOnTheVersionInForce(t *testing.T) {
+func TestDraftsAndLinksStartFromVersionInForce(t *testing.T) {
 	p := newProvince(t, 1)
 	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)
 	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(later)})
@@ -244,7 +244,7 @@ func TestPagesBuildOnTheVersionInForce(t *testing.T) {
 	}
 }
 
-func TestAnOldPreviewUndoesNoLaterAdoption(t *testing.T) {
+func TestStalePreviewCannotUndoLaterAdoption(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 2)
 	for _, version := range []string{"version: 2", "version: 3"} {

@@ -180,7 +180,7 @@ func (w *walker) verify(name, heldIn string, outcome procedure.Outcome) {
 	}
 }
 
-func TestATaskAsksForItsUnitOnce(t *testing.T) {
+func TestTaskFormAsksForUnitOnlyOnce(t *testing.T) {
 	act := newShippedProvince(t)
 	act.adoptShipped(provinceAdministrator, "assigned-task", nil)
 	ward := act.in(shippedWard)
@@ -246,7 +246,7 @@ func TestALoneWardAddsAShippedProcedure(t *testing.T) {
 }
 
 // Release 0.5.0 set provinces up without a unit that answers other wards.
-func TestAnOlderProvinceIsToldThatItsWardsCannotBeAsked(t *testing.T) {
+func TestOlderProvinceIsWarnedThatItsWardsCannotReceiveRequests(t *testing.T) {
 	const warning = "«officer»"
 	act := newShippedProvince(t)
 	preview := func(name string) response {
@@ -295,7 +295,7 @@ func TestALoneWardAddsAProcedureThatAsksAnotherCommune(t *testing.T) {
 	act.verifyBirthAlone()
 }
 
-func TestAFileThatBindsAnotherCommuneStillLoadsAndStarts(t *testing.T) {
+func TestDistrictFileBindingAnotherCommuneStillLoadsAndStarts(t *testing.T) {
 	const forAll = `
 language: 1
 district: xa-a
@@ -324,7 +324,7 @@ procedures: {birth-registration: {}, verification-request: {version: 1}}
 	}
 }
 
-func TestAFileWithTheFormerRolesRunsTheShippedProcedures(t *testing.T) {
+func TestDistrictFileWithFormerRolesRunsShippedProcedures(t *testing.T) {
 	const file = `
 language: 1
 district: xa-a

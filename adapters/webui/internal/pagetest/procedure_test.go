@@ -104,7 +104,7 @@ func TestTheMapOfAConfidentialProcedureDoesNotClaimThatNoCaseIsPending(t *testin
 	p.expectNone(page, "is pending", "Last 4 weeks")
 }
 
-func TestTheMapInABrowser(t *testing.T) {
+func TestProcedureMapPassesBrowserChecks(t *testing.T) {
 	b := browsertest.Start(t)
 	p := newQueuedWard(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -133,7 +133,7 @@ func TestACaseWithItsResultIsNotPendingOnTheMap(t *testing.T) {
 }
 
 // A case that reaches the signer at 9:00 has until 17:00 on the next day. That is 15 working hours, or 15 h.
-func TestAnAllowanceReadsTheSameOnEveryPage(t *testing.T) {
+func TestTimeBudgetReadsSameOnEveryPage(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
 		">time limit 1 working day<", ">allowed 15 h<",
@@ -141,7 +141,7 @@ func TestAnAllowanceReadsTheSameOnEveryPage(t *testing.T) {
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">allowed 15 h<", "«Allowed» is")
 }
 
-func TestALaneNamesItsUnitAsTheMeetingDoes(t *testing.T) {
+func TestMapLaneNamesUnitAsMeetingPageDoes(t *testing.T) {
 	page := newQueuedWard(t).getInEnglish("chi", "/procedures/permit")
 	if !regexp.MustCompile(`>Signatory</text>\s*<text[^>]*>Leaders</text>`).MatchString(page.text) {
 		t.Error("the lane of the signatory does not name the unit Leaders")

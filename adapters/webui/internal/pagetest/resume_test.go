@@ -74,7 +74,7 @@ func (act *fixture) kept(on response) string {
 }
 
 // A scan and the typed text outlive an ended session and a refusal, and go to no other officer.
-func TestAFormKeepsItsInput(t *testing.T) {
+func TestFormInputSurvivesExpiredSessionAndRefusal(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "needs: [owner], to", "needs: [owner, floors, drawing], to", 1))
 	form := url.Values{"procedure": {"permit"}, "value.owner": {"Mai Thị Hoa"}}
 	next := act.sendSignedOut(act.upload("/reception", form, scan()), act.cookiesOf("an")...)
@@ -94,7 +94,7 @@ func TestAFormKeepsItsInput(t *testing.T) {
 	act.expect(act.post("an", "/reception", form), http.StatusSeeOther)
 }
 
-func TestEveryFormOutlivesItsSession(t *testing.T) {
+func TestEveryFormIsRestoredAfterSessionExpires(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
 	act.transition(number, "an", "ask")
@@ -148,7 +148,7 @@ func TestTheTextOfAFormIsBounded(t *testing.T) {
 }
 
 // The applicant came in time, but the case lapsed. The scan outlives a mistyped time and the preview.
-func TestAReopeningKeepsItsFiles(t *testing.T) {
+func TestReopeningFormKeepsUploadsAcrossErrorAndPreview(t *testing.T) {
 	lapsing := strings.NewReplacer(
 		"within: 30 days\n    transitions:\n",
 		"within: 2 days\n    transitions:\n      lapse: {title: Hết hạn | Lapse, after: expiry, issues: notice, to: lapsed}\n",
@@ -175,7 +175,7 @@ func TestAReopeningKeepsItsFiles(t *testing.T) {
 }
 
 // A double click is one case. Back and submit, which has a new id, asks first.
-func TestALikelyDuplicateAsksFirst(t *testing.T) {
+func TestLikelyDuplicateApplicationRequiresConfirmation(t *testing.T) {
 	act := newFixture(t)
 	form := url.Values{"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Mai Thị Hoa"}}
 	for range 2 {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAProvinceIsSetUp(t *testing.T) {
+func TestSetupPageCreatesProvince(t *testing.T) {
 	act, address := newSetup(t)
 	address += "&province&attempt=0123456789abcdef"
 	form := url.Values{"title": {"Tỉnh Mẫu"}, "name": {"Mai Thị Lan"}, "login": {"mai lan"}}

@@ -61,7 +61,7 @@ func filledIn(page response, more url.Values) url.Values {
 }
 
 // A usual ward runs every shipped procedure, and has to fill in only the roles that could be anybody's.
-func TestAWardIsSetUp(t *testing.T) {
+func TestSetupCreatesWardThatRunsEveryShippedProcedure(t *testing.T) {
 	act, address := newSetup(t)
 	finish := url.Values{"finish": {"1"}}
 	page := act.post("", address, filledIn(act.get("", address), finish))
@@ -170,7 +170,7 @@ Bùi Văn Sơn	Địa chính	Chuyên viên`)
 }
 
 // No post names the chair, so the ward must say who it is. An administrator can change the answer later.
-func TestTheChairIsAskedFor(t *testing.T) {
+func TestSetupAsksForChairIfNoPostNamesOne(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\tMột cửa\nĐỗ Thị My\tLãnh đạo\tChủ tịch HĐND"}})
 	page = act.post("", address, filledIn(page, url.Values{"administrator": {"halt"}, "finish": {"1"}}))
@@ -187,7 +187,7 @@ func TestTheChairIsAskedFor(t *testing.T) {
 }
 
 // One person cannot both submit and sign. The ward is told so, and may go on.
-func TestTheSetupWarnsOnce(t *testing.T) {
+func TestSetupWarnsOnceIfOnePersonSubmitsAndSigns(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\nĐỗ Thị My"}, "procedures": {"certified-copy"}})
 	const only = "van-phong halt"

@@ -15,7 +15,7 @@ import (
 
 // Each slip uses the form in force when the case was received, filled in from the
 // journal.
-func TestAttachmentsArePrintedFromTheJournal(t *testing.T) {
+func TestSlipsArePrintedFromJournalOnFormInForceAtReceipt(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
 		"[reason, lacks], to:", "[reason, lacks], issues: supplement_request, to:",
@@ -122,7 +122,7 @@ func (act *fixture) makeInternal(officer string) {
 	act.check(err)
 }
 
-func TestAReceiptLeadsToTheLookup(t *testing.T) {
+func TestReceiptLinksToPublicLookup(t *testing.T) {
 	p := newFixtureWith(t, permitWithReceipt)
 	number := p.fileCase("Hồ Quang Khánh")
 	letters := p.receiptCode(number)
@@ -132,7 +132,7 @@ func TestAReceiptLeadsToTheLookup(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number+"/receipt"), http.StatusOK, "mã tra cứu <b>"+letters+"</b>", "example.com/lookup", "<svg")
 }
 
-func TestAReceiptHasTheValuesAndTheDesk(t *testing.T) {
+func TestReceiptShowsFieldValuesAndDeskDetails(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permitWithReceipt, "needs: [owner],", `needs: [owner, "floors?"],`, 1))
 	p.load(strings.Replace(wardFile, "title: Một cửa", "phone: 0900 000 100, email: motcua@xa.example, title: Một cửa", 1))
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{

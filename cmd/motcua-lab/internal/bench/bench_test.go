@@ -15,7 +15,7 @@ import (
 // tiny are the options of a quick benchmark.
 var tiny = Options{Districts: []int{2}, Callers: []int{1, 4}, Time: 400 * time.Millisecond, Rounds: 3, Cases: 600, Pending: 200, Storm: 100}
 
-func TestRun(t *testing.T) {
+func TestRunMeasuresEngineCeilingAndTimersForEachStore(t *testing.T) {
 	testenv.NeedFull(t)
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
@@ -79,7 +79,7 @@ func TestRun(t *testing.T) {
 }
 
 // The cloned cases of a storm are valid: each fires once, and they pass an audit.
-func TestACopyIsACase(t *testing.T) {
+func TestClonedCasesFireOnceAndPassAudit(t *testing.T) {
 	p, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +99,7 @@ func TestACopyIsACase(t *testing.T) {
 	}
 }
 
-func TestALargeGroupLeavesNumbersForTheNext(t *testing.T) {
+func TestSeedingLargeGroupLeavesCaseNumbersForNextGroup(t *testing.T) {
 	db, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)
@@ -123,7 +123,7 @@ func TestALargeGroupLeavesNumbersForTheNext(t *testing.T) {
 }
 
 // The history consists of ended cases; the load moves new ones.
-func TestHistoryIsDone(t *testing.T) {
+func TestSeededHistoryHasOnlyEndedCases(t *testing.T) {
 	o := tiny
 	o.History = 2*entriesPerPastCase + 1
 	p, err := openDatabase(t.Context(), "sqlite", o)
@@ -151,7 +151,7 @@ func TestHistoryIsDone(t *testing.T) {
 	}
 }
 
-func TestQuantileByNearestRank(t *testing.T) {
+func TestQuantileUsesNearestRank(t *testing.T) {
 	var l sample
 	for i := range 10 {
 		l.latencies = append(l.latencies, time.Duration(10-i)*time.Millisecond)
@@ -163,7 +163,7 @@ func TestQuantileByNearestRank(t *testing.T) {
 	}
 }
 
-func TestAFaultEndsTheLoad(t *testing.T) {
+func TestRunLoadStopsAtFirstError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		wrong := errors.New("wrong")
 		from := time.Now()

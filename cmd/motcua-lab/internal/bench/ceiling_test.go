@@ -12,7 +12,7 @@ import (
 )
 
 // The ceiling writes as many bytes as the engine, and moves a case's row along with its journal.
-func TestTheCeilingWritesTheSameRows(t *testing.T) {
+func TestCeilingBenchmarkWritesSameRowsAsEngine(t *testing.T) {
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny.withDefaults()
@@ -69,7 +69,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 	}
 }
 
-func TestWriteCounterAverages(t *testing.T) {
+func TestWriteCounterTracksRowsAndEntrySizePerTransition(t *testing.T) {
 	var y writeCounter
 	if _, _, ok := y.typicalTransition(); ok {
 		t.Error("it knows rows before any were written")

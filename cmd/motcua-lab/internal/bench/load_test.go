@@ -31,7 +31,7 @@ func TestRunLoadMeasuresTheSteadyRate(t *testing.T) {
 }
 
 // Of 1,000 moves, 800 were measured in a second. They bear 0.6 of the 0.75 seconds that all summaries took.
-func TestRateIncludesSummaries(t *testing.T) {
+func TestRateIncludesTimeSpentOnSummaries(t *testing.T) {
 	round := sample{measured: 800, total: 1000, duration: time.Second, catchUp: 750 * time.Millisecond}
 	if got := round.rate(); got != 500 {
 		t.Errorf("%v moves a second, want 500", got)
@@ -39,7 +39,7 @@ func TestRateIncludesSummaries(t *testing.T) {
 }
 
 // An action that takes longer than the measurement is still measured.
-func TestRunLoadWaitsForTheFirst(t *testing.T) {
+func TestRunLoadMeasuresActionLongerThanMeasurementWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, err := runLoad(t.Context(), 1, 0, time.Millisecond, func(int) error { time.Sleep(50 * time.Millisecond); return nil })
 		if err != nil || l.measured != 1 || l.duration < 49*time.Millisecond || l.duration > 51*time.Millisecond {

@@ -74,7 +74,7 @@ func serveFile(path string) error {
 	return (&host.Server{Engine: e, Handler: handler, Log: slog.New(slog.DiscardHandler)}).Run(ctx, l)
 }
 
-func TestServed(t *testing.T) {
+func TestMeasureServerReportsLatenciesAndTransitionRates(t *testing.T) {
 	testenv.NeedFull(t)
 	o := Options{Callers: []int{2}, Time: 20 * time.Millisecond, Cases: 512, City: 1200, Program: os.Args[0]}.withDefaults()
 	p, err := openDatabase(t.Context(), "sqlite", o)
@@ -97,7 +97,7 @@ func TestServed(t *testing.T) {
 	}
 }
 
-func TestCountry(t *testing.T) {
+func TestMeasureCountryReportsTimeAndPeakMemoryPerRequest(t *testing.T) {
 	o := Options{Wards: 3, Program: os.Args[0]}.withDefaults()
 	p, err := openDatabase(t.Context(), "sqlite", o)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 )
 
 // Until the WAL is reset, its file grows by the bytes that are counted.
-func TestTheLogOfSQLiteIsCounted(t *testing.T) {
+func TestSQLiteWALBytesAreCounted(t *testing.T) {
 	place, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 }
 
 // After a reset, the WAL is counted from its first frame.
-func TestAResetLogIsCounted(t *testing.T) {
+func TestWALIsCountedFromFirstFrameAfterReset(t *testing.T) {
 	path := t.TempDir() + "/x.db"
 	w := walCounter{path: path}
 	defer w.close()

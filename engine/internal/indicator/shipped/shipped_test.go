@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
+func TestEveryShippedIndicatorSetIsValid(t *testing.T) {
 	for _, name := range []string{"logs", "standard"} {
 		f, err := shipped.IndicatorSet(name)
 		if err != nil {
@@ -31,7 +31,7 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 
 // All 25 manifestations of the directive are listed. Each one that is measured fully has an
 // indicator, and only those with an official number are marked official.
-func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
+func TestManifestationsMatchOfficialDirective(t *testing.T) {
 	f, err := shipped.IndicatorSet("")
 	if err != nil {
 		t.Fatal(err)

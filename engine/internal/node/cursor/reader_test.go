@@ -36,7 +36,7 @@ func (l *fakeLog) Log(_ context.Context, _ string, after int64) iter.Seq2[store.
 // A reader handles every message once, whoever writes the log, in whatever order the node
 // hears of its own commits, and whichever attempts fail. It never counts a position as
 // done while a message before it is not.
-func TestAReaderMissesNothing(t *testing.T) {
+func TestReaderHandlesEveryMessageOnceDespiteFailures(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		log := &fakeLog{}
 		r := NewReader(log, "", "", func(rec store.Record) bool { return rec.Bytes != nil })

@@ -25,7 +25,7 @@ func (r *interruptedConfigLogs) Append(
 }
 
 // The cache is cleared when the database was rolled back. What was read or written before that must stay out of it.
-func TestARegisterFromBeforeTheCacheWasClearedIsNotCached(t *testing.T) {
+func TestConfigLogReadBeforeCacheClearIsNotCached(t *testing.T) {
 	city := VirtualCity(t)
 	interrupted := &interruptedConfigLogs{ConfigLogs: city.Store}
 	configLogs := directory.NewConfigLogs(interrupted, 0)

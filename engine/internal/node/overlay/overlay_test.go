@@ -11,7 +11,7 @@ import (
 
 // A method that the overlay does not override goes to the store below. So every method
 // of the port must be either overridden or listed here as a read.
-func TestNothingThatWritesReachesTheStoreBelow(t *testing.T) {
+func TestOverlayPassesNoWriteToUnderlyingStore(t *testing.T) {
 	reads := []string{
 		"CasesByHandle", "Count", "Dependents", "Directory", "MixesDistricts", "CasesByNumberEnd",
 		"ListDefinitions", "NextSweeps", "Item", "Items", "CaseByNumber", "Revisions", "Search", "Secret", "Totals",

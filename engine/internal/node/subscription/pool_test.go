@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/concurrent"
 )
 
-func TestQuickTasksFollowEachOther(t *testing.T) {
+func TestHandlerPoolRunsQuickTasksSequentially(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p handlerPool
 		var running, done atomic.Int32
@@ -32,7 +32,7 @@ func TestQuickTasksFollowEachOther(t *testing.T) {
 	})
 }
 
-func TestTasksThatHangMakeRoom(t *testing.T) {
+func TestHandlerPoolStartsMoreTasksWhenOthersHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p handlerPool
 		var begun atomic.Int32
@@ -59,7 +59,7 @@ func TestTasksThatHangMakeRoom(t *testing.T) {
 	})
 }
 
-func TestATaskMayEndItsGoroutine(t *testing.T) {
+func TestHandlerPoolSurvivesGoexitInTask(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p handlerPool
 		for range 2 * maxHandlers {
@@ -71,7 +71,7 @@ func TestATaskMayEndItsGoroutine(t *testing.T) {
 	})
 }
 
-func TestReadersAreWokenTogether(t *testing.T) {
+func TestPacerCoalescesWakeUps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p pacer
 		var delays []time.Duration

@@ -141,7 +141,7 @@ func excuse(c *City, district, id, head string) {
 	Must(c.T, ErrOf(c.InDistrict(district).Do(c.T.Context(), id, ruling)))
 }
 
-func TestAnEntryOfARequestRenewsItsEndedParent(t *testing.T) {
+func TestRequestEntryRenewsSummaryOfEndedParent(t *testing.T) {
 	c := newCity(t, inMemory(), askingItself)
 	lateWithLateRequest(c, "ward", "chi")
 	permits := store.TotalKey{Month: "2026-03-09", Procedure: "permit"}
@@ -159,7 +159,7 @@ func TestAnEntryOfARequestRenewsItsEndedParent(t *testing.T) {
 	}
 }
 
-func TestAnAuditSaysWhichAccountsLackARequest(t *testing.T) {
+func TestAuditCountsBreakdownsWhoseRequestIsUnavailable(t *testing.T) {
 	c := newCity(t, inMemory(), Ward)
 	_, request := lateWithLateRequest(c, "police", "dung")
 	excuse(c, "police", request, "dung")
@@ -266,7 +266,7 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 	}
 }
 
-func TestAnIncompleteAccountStaysDueForRenewal(t *testing.T) {
+func TestIncompleteBreakdownStaysDueForRenewal(t *testing.T) {
 	s := storetest.NewFaulty(inMemory())
 	c := newCity(t, s, Ward)
 	parent, _ := lateWithLateRequest(c, "police", "dung")
@@ -288,7 +288,7 @@ func TestAnIncompleteAccountStaysDueForRenewal(t *testing.T) {
 	}
 }
 
-func TestAListHasTheCasesBehindAFigure(t *testing.T) {
+func TestDrillDownListsTheCasesCountedInFigure(t *testing.T) {
 	c := newCity(t, inMemory(), Ward)
 	punctual, slowDesk, slowBoss, forgotten := c.Open("").Case, c.Open("").Case, c.Open("").Case, c.Open("").Case
 	slowInTime := c.Open("").Case

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestACaseLockIsExclusiveAndForgotten(t *testing.T) {
+func TestCaseLockIsExclusiveAndRemovedAfterUse(t *testing.T) {
 	locks := caseLocks{held: map[store.Key]*caseLock{}}
 	a, b := store.Key{District: "d"}, store.Key{District: "e"}
 	unlock, err := locks.lock(t.Context(), a)
