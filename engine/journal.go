@@ -52,7 +52,7 @@ func publicFeedError(err error) error {
 	if !ok {
 		return err
 	}
-	return errs.New(errs.ErrGone, "the database was rolled back, and this position was lost").
+	return errs.New(errs.ErrGone, "this position in the log no longer exists, because the database was rolled back").
 		WithHint("discard what you have read after %s, and resume from there", lost.Shared.String()).
 		WithCause((*LostError)(lost))
 }

@@ -36,7 +36,7 @@ func (t *table) amend(result *Procedure, opts *Options) {
 
 	// The merge takes every annex for the latest, so an older one undoes the amendments since. The report warns of it.
 	if amended.IsChanged && old.isLaterThan(opts) {
-		undone := i18n.T("what the later decision %s has changed, because this annex is older", old.Decision)
+		undone := i18n.T("the changes made by the later decision %s, because this annex is older", old.Decision)
 		result.Lost = append(result.Lost, undone.In(opts.Lang))
 	}
 	for _, lost := range amended.Lost {

@@ -88,10 +88,10 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 	isHeadlessStep := func(e *entry) bool { return e.Kind == KindNote && e.hasLabel && len(e.filled()) > 2 }
 	if i := slices.IndexFunc(s.entries[:firstHeading], isHeadlessStep); i >= 0 {
-		b.leaveOut(s.entries[i].Line, i18n.T("these steps stand under no row of headings; in the worksheet, mark that row and empty their kinds"))
+		b.leaveOut(s.entries[i].Line, i18n.T("these steps have no heading row above them; in the worksheet, give the heading row the kind «heading» and clear the kind of each step"))
 	}
 	for _, title := range s.emptyTitles {
-		b.leaveOut(title.Line, i18n.T("«%s»: the title has neither steps nor cases", title.excerpt()))
+		b.leaveOut(title.Line, i18n.T("«%s»: no steps or variants were found under this title", title.excerpt()))
 	}
 	if len(s.tables) == 0 && len(s.emptyTitles) == 0 {
 		b.leaveOut(s.entries[firstHeading].Line, i18n.T("no step was found under this row of headings"))

@@ -84,7 +84,7 @@ func (t *table) shareWithCases(tables []*table) {
 			other.splits = t.amends
 		case isSibling && codes.Code == "":
 			other.splits = t.amends
-			other.amendsQuestion = i18n.T("This seems to be another case of «%s». Does it have the same documents and fee? If not, give it a code of its own.",
+			other.amendsQuestion = i18n.T("This seems to be a variant of «%s». Does it have the same documents and fee? If not, give it a code of its own.",
 				shorten(t.amends.Title.VI, 120))
 		}
 	}
@@ -204,17 +204,17 @@ func (p pairing) propose(hasRival bool) {
 
 	switch {
 	case !p.hasSameLevel:
-		t.amendsQuestion = i18n.T("«%s» is published for another level. Is this a new procedure? If it amends that one, name the level when you import it.", title)
+		t.amendsQuestion = i18n.T("«%s» is already published for another level of government. Is this a new procedure? If it amends the published one, specify the level when you import it.", title)
 	case hasRival:
 		t.amendsQuestion = i18n.T("Several published procedures have this code or a similar title, such as «%s». Is this a new procedure? If it amends one, give it that title.", title)
 	case p.hasOtherCode:
 		t.amendsQuestion = i18n.T("«%s» is published with the code %s. Is this a new procedure? If it amends that one, give it that code.", title, p.procedure.Code)
 	case p.hasSameCode:
 		t.amends = p.procedure
-		t.amendsQuestion = i18n.T("The code is that of «%s», but the title differs. Does this replace that procedure? If not, correct the code.", title)
+		t.amendsQuestion = i18n.T("This code belongs to «%s», but the title differs. Does this procedure replace that one? If not, correct the code.", title)
 	default:
 		t.amends = p.procedure
-		t.amendsQuestion = i18n.T("Only the title is like that of «%s». Does this replace that procedure? If not, give it a code or a title of its own.", title)
+		t.amendsQuestion = i18n.T("The title resembles «%s», but no code confirms the match. Does this procedure replace that one? If not, give it a code or a title of its own.", title)
 	}
 }
 

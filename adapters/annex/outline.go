@@ -304,13 +304,13 @@ func (p *outline) checkFits() error {
 
 	for _, s := range p.states {
 		if s.waitsFor() == forDate && s.within == "" {
-			return i18n.NewError("the wait «%s» is for a date, but has no duration; write one in its column of times", s.row().excerpt())
+			return i18n.NewError("the row «%s» waits for a date, but does not say how long; write the duration in the time column", s.row().excerpt())
 		}
 		for _, alternative := range s.rows[1:] {
 			// A state has one role. An alternative that names nobody is done by whoever does its step, although p.roles
 			// has the default for it.
 			if !alternative.namesNobody() && p.roles[alternative] != s.role {
-				return i18n.NewError("different people act in the alternatives «%s» and «%s», so the table needs a branch; write this procedure in the long form", s.row().excerpt(), alternative.excerpt())
+				return i18n.NewError("the alternatives «%s» and «%s» are done by different people, which needs a branch that a table cannot express; write this procedure in the long form (YAML with states and transitions)", s.row().excerpt(), alternative.excerpt())
 			}
 		}
 	}

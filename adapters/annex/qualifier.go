@@ -142,6 +142,6 @@ func (t *table) remarks() (texts []string) {
 }
 
 func (c *checker) askAboutQualifier(e *entry, text string) {
-	question := i18n.T("«%s» says more about the time than the procedure keeps. Does the limit apply without those words?", shorten(text, 300))
+	question := i18n.T("The time limit «%s» has extra wording that the imported procedure cannot keep. Does the limit apply without that wording?", shorten(text, 300))
 	c.ask(QuestionTime, e, text, question)
 }

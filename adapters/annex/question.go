@@ -127,10 +127,10 @@ func columnQuestion(heading *entry) i18n.Text {
 
 func (c *checker) checkTitle() {
 	if !c.hasTitle() {
-		c.askAlone(QuestionRow, c.title, i18n.T("No title stands before the step «%s». Which row is the title?", c.title.excerpt()))
+		c.askAlone(QuestionRow, c.title, i18n.T("No procedure title was found above the step «%s». Which row is the title?", c.title.excerpt()))
 	}
 	if rival := c.rivalTitle(); rival != nil {
-		text := i18n.T("Is «%s» the title, or is it «%s»?", c.title.excerpt(), rival.excerpt())
+		text := i18n.T("Is the procedure's title «%s» or «%s»?", c.title.excerpt(), rival.excerpt())
 		c.askAlone(QuestionRow, c.title, text)
 	}
 	if !c.amendsQuestion.IsZero() {
@@ -196,7 +196,7 @@ func (c *checker) checkRows() {
 	for i, e := range c.rows {
 		switch {
 		case e.Kind == KindAlternative && i < first:
-			c.ask(QuestionRow, e, e.duty, i18n.T("«%s» is an alternative, but no step stands above it. Is it a step?", e.excerpt()))
+			c.ask(QuestionRow, e, e.duty, i18n.T("«%s» looks like an alternative way to do a step, but there is no step above it. Is it a step itself?", e.excerpt()))
 		case e.isWork():
 			c.checkActor(e)
 			c.checkStep(e)
@@ -213,7 +213,7 @@ func (c *checker) checkActor(step *entry) {
 	actor := c.actorOf(step)
 	switch {
 	case step.namesNobody() && step.Kind == KindStep: // an alternative has the actor of its step
-		c.ask(QuestionActor, step, step.duty, i18n.T("The step «%s» names nobody. Who does it?", step.excerpt()))
+		c.ask(QuestionActor, step, step.duty, i18n.T("The step «%s» does not say who is responsible. Who does it?", step.excerpt()))
 	case step.Owner == "" && actor != nil && (!actor.proposal.isKnown || c.isUnnamedOutsider(step)):
 		c.ask(QuestionActor, actor, actor.actor, i18n.T("Which office and which role does «%s» mean?", shorten(actor.actor, 120)))
 
@@ -243,7 +243,7 @@ func (c *checker) checkStep(step *entry) {
 func (c *checker) checkTimes(e *entry) {
 	for _, used := range c.balances {
 		if cell := e.times[used.class]; e.limits[used.class].isUnclear {
-			c.ask(QuestionTime, e, cell, i18n.T("«%s» is not one time limit. Which limit applies?", shorten(cell, 120)))
+			c.ask(QuestionTime, e, cell, i18n.T("«%s» cannot be read as a single time limit. Which limit applies?", shorten(cell, 120)))
 		} else if e != c.totalRow {
 			c.checkQualifier(e, used.class)
 		}
@@ -271,7 +271,7 @@ func (c *checker) checkWait(wait *entry, below []*entry) {
 
 	switch {
 	case wait.Owner == forDate && !wait.isPosting():
-		c.ask(QuestionWait, wait, forDate+wait.duty, i18n.T("«%s» is no public posting. Does the case have to wait for its whole time, outside the total?", wait.excerpt()))
+		c.ask(QuestionWait, wait, forDate+wait.duty, i18n.T("«%s» was read as a waiting period, but is not the posting of a public notice. Must the case wait for the whole period, in addition to the total time limit?", wait.excerpt()))
 	case wait.Owner == forApplicant && !endsAtDesk:
 		c.ask(QuestionWait, wait, forApplicant+wait.duty, i18n.T("The step after «%s» is not at the one-stop desk. Does the case wait for the applicant there?", wait.excerpt()))
 	}
@@ -292,9 +292,9 @@ func (c *checker) checkTotal() {
 	var text i18n.Text
 	switch {
 	case found.stated.isZero():
-		text = i18n.T("No total is stated. Is it %s, the sum of the steps?", found.steps)
+		text = i18n.T("The table states no total time limit. Is the total %s, the sum of the steps?", found.steps)
 	case found.steps.isZero():
-		text = i18n.T("The total is %s, but no step has a time. Is that right?", found.stated)
+		text = i18n.T("The total time limit is %s, but no step has a time limit. Is that right?", found.stated)
 	default:
 		text = i18n.T("The steps add up to %s, but the total is %s. Which is right?", found.steps, found.stated)
 	}
@@ -328,7 +328,7 @@ func (c *checker) checkDecision() {
 
 	switch {
 	case marked != proposed || !isSure:
-		text := i18n.T("Is the final result signed in the step «%s»? No result leaves before that step.", marked.excerpt())
+		text := i18n.T("Is the final result signed in the step «%s»? No result can be issued before that step.", marked.excerpt())
 		c.ask(QuestionDecides, marked, words, text)
 	case early != nil:
 		text := i18n.T("The step «%s» stands before the deciding step «%s». If it hands over the result, move its row down. Is the order right?", early.excerpt(), marked.excerpt())
@@ -344,7 +344,7 @@ func (c *checker) checkEarlyResults() {
 		}
 		if s.owner == desk && s.issues() != "" {
 			step := s.row()
-			text := i18n.T("The desk issues «%s» in the step «%s», before anybody has signed. May that document leave unsigned?", shorten(s.issues(), 80), step.excerpt())
+			text := i18n.T("The desk issues «%s» in the step «%s», before anybody has signed. May that document be issued unsigned?", shorten(s.issues(), 80), step.excerpt())
 			c.ask(QuestionRow, step, step.duty+" issues "+s.issues(), text)
 		}
 	}

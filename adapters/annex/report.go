@@ -338,12 +338,12 @@ func (out *reportPrinter) procedure(p *Procedure) {
 
 	switch {
 	case p.IsWithheld:
-		out.tr("line %d: %s is withheld", p.Line, p.Name)
+		out.tr("line %d: %s is held back until its questions are answered", p.Line, p.Name)
 		return // it is only a proposal so far, and the answers may change its details
 	case p.IsUnchanged:
 		out.tr("line %d: %s is unchanged", p.Line, p.Name)
 	case p.Amends > 0 && len(p.Steps) == 0: // the steps and the total of the long form are not read
-		out.tr("line %d: %s (its steps and time limits stay)", p.Line, *cmp.Or(p.File, &p.Name))
+		out.tr("line %d: %s (its steps and time limits are unchanged)", p.Line, *cmp.Or(p.File, &p.Name))
 	default:
 		// File is nil only if Save has not set it.
 		out.tr("line %d: %s (steps: %d, total: %s)", p.Line, *cmp.Or(p.File, &p.Name), len(p.Steps), total)
@@ -354,10 +354,10 @@ func (out *reportPrinter) procedure(p *Procedure) {
 	}
 	// A commune's level is the default, so only the exception is pointed out.
 	if p.Level == province {
-		out.tr("  a procedure of the province")
+		out.tr("  a province-level procedure")
 	}
 	for _, lost := range p.Lost {
-		out.tr("  ! lost: %s", lost)
+		out.tr("  ! this import drops: %s", lost)
 	}
 	if p.Note != "" {
 		out.lines = append(out.lines, "  ! "+p.Note)
@@ -399,17 +399,17 @@ func (out *reportPrinter) summary(r *Report) {
 		}
 	}
 
-	out.paragraph("Written: %d. Unchanged: %d. Withheld: %d. Left out: %d.", written, unchanged, r.Withheld(), len(r.LeftOut))
+	out.paragraph("Written: %d. Unchanged: %d. Held back: %d. Left out: %d.", written, unchanged, r.Withheld(), len(r.LeftOut))
 	if r.Worksheet == nil {
-		out.tr("Lines are rows of the sheet. To correct one, change it there and import the sheet again.")
+		out.tr("Line numbers refer to rows of the sheet. To correct a row, change it in the sheet and import the sheet again.")
 		return
 	}
 	if r.Withheld() > 0 {
-		out.tr("Answer in %s: correct each row in doubt, or put x in its column «checked». Then import that file.", r.WorksheetFile)
+		out.tr("Answer the questions in %s: correct each row that has a question, or put x in its column «checked». Then import that file.", r.WorksheetFile)
 	} else {
 		out.tr("The worksheet is %s. To correct something, change it there and import that file.", r.WorksheetFile)
 	}
 	if len(r.flags) > 0 {
-		out.tr("The worksheet keeps no flags, so repeat %s when you import it.", strings.Join(r.flags, ", "))
+		out.tr("The worksheet does not store command-line flags, so repeat %s when you import it.", strings.Join(r.flags, ", "))
 	}
 }

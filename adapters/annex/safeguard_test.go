@@ -120,7 +120,7 @@ func TestRemovedWaitIsReportedAsLost(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(r.changed(goats, goatsSign, ";Niêm yết công khai 15 ngày;;\n"+goatsSign)))
 
-	const want = "! lost: the wait «Niêm yết công khai 15 ngày»"
+	const want = "! this import drops: the wait «Niêm yết công khai 15 ngày»"
 	if text := r.read(goats).Text(i18n.EN); !strings.Contains(text, want) {
 		t.Errorf("no %q in\n%s", want, text)
 	}
@@ -130,7 +130,7 @@ func TestUnchangedProceduresAreCounted(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(goats))
 
-	const want = "Written: 1. Unchanged: 1. Withheld: 0. Left out: 0."
+	const want = "Written: 1. Unchanged: 1. Held back: 0. Left out: 0."
 	if text := r.read(goats + plain).Text(i18n.EN); !strings.Contains(text, want) {
 		t.Errorf("no %q in\n%s", want, text)
 	}
@@ -153,7 +153,7 @@ func TestAnOfficeTakesItsTitleFromAnotherTable(t *testing.T) {
 func TestErrorForSecondDecidingStepSuggestsLikelyCauses(t *testing.T) {
 	deciding := []string{"", "", "step", "", "", "x"}
 	_, err := ParseWorksheet([][]string{markColumns, deciding, deciding})
-	for _, want := range []string{"a title is missing", "sorted by the column «line»"} {
+	for _, want := range []string{"a procedure title is missing", "sort the rows by the column «line»"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("no %q in %v", want, err)
 		}

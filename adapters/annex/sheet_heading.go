@@ -145,7 +145,7 @@ func newListTable(r officefile.Row) *listTable {
 	}
 
 	if !isListHeading(r.Cells) {
-		table.diagnostic = i18n.NewError("the row is not under headings for a title, a time limit and a fee; add the missing columns to its table")
+		table.diagnostic = i18n.NewError("this row's table needs columns for the title, the time limit and the fee; add the missing columns")
 	}
 	return table
 }

@@ -90,7 +90,7 @@ Xây kè
 func TestDivisionOptionOnlySuppliesAMissingDivision(t *testing.T) {
 	list := printedHeading + digRow +
 		strings.Replace(fillRow, "Phòng Kinh tế", "UBND cấp xã", 1) + strings.Replace(dredgeRow, "Phòng Kinh tế", "", 1)
-	wantRows(t, readList(t, list, Options{}), "Đào giếng", "3: no division is named", "4: no division is named")
+	wantRows(t, readList(t, list, Options{}), "Đào giếng", "3: the row does not say which division", "4: the row does not say which division")
 
 	report := readList(t, list, Options{Division: "Văn phòng"})
 	wantRows(t, report, "Đào giếng, Lấp giếng, Nạo vét giếng")
@@ -148,7 +148,7 @@ func TestAmendedLongFormCitesTheListsDecision(t *testing.T) {
 		opts.Catalogue.add(file, 99, true)
 		report := readList(t, list, opts)
 		wantParts(t, allTexts(report), "fee: 120.000 đồng", "Luật Xây dựng 2014")
-		wantParts(t, []byte(report.Text(i18n.EN)), "(its steps and time limits stay)")
+		wantParts(t, []byte(report.Text(i18n.EN)), "(its steps and time limits are unchanged)")
 
 		cells := source.ReadCells(report.Procedures[0].Text, i18n.VI)
 		if got := [2]string{cells.Decision.Value, cells.From.Value}; got != want {
@@ -165,7 +165,7 @@ func TestRepealedProcedureIsNeverImported(t *testing.T) {
 	)
 	for name, test := range map[string]struct{ rest, want string }{
 		"own headings":       {repealHeading + repealRow, "5: according to row 4 the procedure is repealed"},
-		"unmarked headings":  {"STT;Mã TTHC;Tên TTHC;Căn cứ\n" + repealRow, "5: the row is not under headings"},
+		"unmarked headings":  {"STT;Mã TTHC;Tên TTHC;Căn cứ\n" + repealRow, "5: this row's table needs columns"},
 		"section":            {"B;Thủ tục hành chính bị bãi bỏ\n" + fillRow, "5: according to row 4"},
 		"numbered section":   {"2;Thủ tục bãi bỏ\n" + fillRow, "5: according to row 4"},
 		"section with count": {"2;Thủ tục bãi bỏ;01 thủ tục\n" + fillRow, "5: according to row 4"},

@@ -145,7 +145,7 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 			stepRow = 0
 			decidingRow = 0
 		case decides && decidingRow != 0 && decidingRow != stepRow:
-			parser.refuse("decides", i18n.T("row %d decides this procedure already, and only one step can; perhaps a title is missing between them, or the rows are out of order and must be sorted by the column «line»", decidingRow))
+			parser.refuse("decides", i18n.T("row %d is already the deciding step, and a procedure can have only one; check whether a procedure title is missing between the two rows, or sort the rows by the column «line»", decidingRow))
 		case decides:
 			decidingRow = stepRow
 		}
@@ -236,7 +236,7 @@ func (p *rowParser) line() int {
 func (p *rowParser) isTicked(column string) bool {
 	isTicked := strings.EqualFold(p.mark(column), tick)
 	if !isTicked && p.mark(column) != "" {
-		p.refuse(column, i18n.T("«%s» is not a mark; write x, or leave the cell empty", p.excerpt(column)))
+		p.refuse(column, i18n.T("«%s» is not valid in this column; write x, or leave the cell empty", p.excerpt(column)))
 	}
 	return isTicked
 }
@@ -250,7 +250,7 @@ func (p *rowParser) checkOwner(kind Kind, owner string) {
 	switch {
 	case owner == "":
 	case kind == KindWait && !isOfWait:
-		p.refuse("owner", i18n.T("a wait is for the applicant or for a date, not for «%s»", p.excerpt("owner")))
+		p.refuse("owner", i18n.T("a case can wait only for the applicant or for a date, not for «%s»", p.excerpt("owner")))
 	case !isRole(owner) && (needsRole || !isOfWait):
 		p.refuse("owner", i18n.T("«%s» is not a role; write one_stop, officer, head, signer or clerk, or one with its division, such as officer@kinh_te", p.excerpt("owner")))
 	}
@@ -265,12 +265,12 @@ func (p *rowParser) checkMeanings() {
 
 		switch {
 		case isTime && slices.Contains(p.cells[:i], meaning):
-			p.refuseAt(column, i18n.T("an earlier column means «%s» already; give this one a class of its own, or «-»", meaning))
+			p.refuseAt(column, i18n.T("an earlier column is already marked as «%s»; give this column its own class of districts, or write «-» to ignore it", meaning))
 		case slices.Contains(plain, meaning):
 		case !isTime:
-			p.refuseAt(column, i18n.T("«%s» is not the meaning of a column; write number, duty, actor, time, time:CLASS or -", shorten(meaning, 60)))
+			p.refuseAt(column, i18n.T("«%s» is not a column type; write number, duty, actor, time, time:CLASS or -", shorten(meaning, 60)))
 		case !isName(class):
-			p.refuseAt(column, i18n.T("«%s» is not the name of a class; write a name such as mien_nui", shorten(class, 60)))
+			p.refuseAt(column, i18n.T("«%s» is not a valid name for a class of districts; write a name such as mien_nui", shorten(class, 60)))
 		}
 	}
 }

@@ -77,7 +77,7 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	query.Del("region")
 	// Keys in the address, or a mistyped parameter, are refused so that nobody believes that they have taken effect.
 	if location.User != nil || len(query) > 0 {
-		return nil, i18n.NewError("the address takes only endpoint and region; give the keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+		return nil, i18n.NewError("the S3 address accepts only the parameters endpoint and region; put the credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
 
 	errNoServer := i18n.NewError("name the S3 server with ?endpoint=https://s3.example, or in AWS_ENDPOINT_URL")

@@ -121,7 +121,7 @@ func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (
 		case contradiction != nil && declaresRestore:
 			// The file gets the usual ending, so later seals are verified against this one.
 			doc.Status = checkpoint.StatusContradicts
-			doc.Message = i18n.T("%v; the district declares a restore", contradiction)
+			doc.Message = i18n.T("%v; the district reports that its data was restored from a backup", contradiction)
 		case contradiction != nil:
 			doc.Status = checkpoint.StatusContradicts
 			doc.Message = i18n.ErrorText(contradiction)
@@ -183,7 +183,7 @@ func (f Checkpoints) read(district, name string) (kept checkpoint.Kept, err erro
 	isRenamed := err != nil
 	isMoved := kept.District != district
 	if isRenamed || isMoved {
-		return checkpoint.Kept{}, i18n.NewError("%s: the file was renamed or moved", path)
+		return checkpoint.Kept{}, i18n.NewError("%s: the checkpoint file was renamed or moved; restore its original name and folder", path)
 	}
 	return kept, nil
 }

@@ -50,14 +50,14 @@ func TestEachCheckpointIsVerifiedAgainstPreviousAndStored(t *testing.T) {
 		{configLog: "r", want: checkpoint.StatusFirst},
 		{log: "abc", configLog: "r", want: checkpoint.StatusProved},
 		{log: "abc", configLog: "r", want: checkpoint.StatusProved, asText: true},
-		{log: "abX", configLog: "r", want: checkpoint.StatusContradicts, why: "the log was changed", asText: true},
-		{log: "aXcde", configLog: "r", want: checkpoint.StatusContradicts, why: "the log was changed"},
+		{log: "abX", configLog: "r", want: checkpoint.StatusContradicts, why: "the district log was changed", asText: true},
+		{log: "aXcde", configLog: "r", want: checkpoint.StatusContradicts, why: "the district log was changed"},
 		{log: "aXcdef", configLog: "r", want: checkpoint.StatusContradicts, why: "within its first 3"}, // the alarm does not stop
 		{log: "ab", configLog: "r", want: checkpoint.StatusContradicts, why: "has shrunk from 3 to 2"},
-		{log: "abc", configLog: "Xs", want: checkpoint.StatusContradicts, why: "the register was changed"},
-		{log: "abc", configLog: "r", secret: "another", want: checkpoint.StatusContradicts, why: "another key"},
+		{log: "abc", configLog: "Xs", want: checkpoint.StatusContradicts, why: "the configuration log was changed"},
+		{log: "abc", configLog: "r", secret: "another", want: checkpoint.StatusContradicts, why: "a different key"},
 		{log: "abcd", configLog: "rs", want: checkpoint.StatusUnproved, asText: true},
-		{log: "ab", configLog: "re", epoch: "1", want: checkpoint.StatusContradicts, why: "declares a restore"},
+		{log: "ab", configLog: "re", epoch: "1", want: checkpoint.StatusContradicts, why: "reports that its data was restored"},
 		{log: "abz", configLog: "re", epoch: "1", want: checkpoint.StatusProved},
 	}
 	for i, r := range rounds {

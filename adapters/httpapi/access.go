@@ -35,7 +35,7 @@ func (c *call) createToken(
 
 	// The token of the caller belongs to their own district. Ignoring the field would let them expect another.
 	if in.Body.District != "" {
-		return doc, c.invalid("body.district", "goes only with service")
+		return doc, c.invalid("body.district", "can be given only together with «service»")
 	}
 	return client.NewToken(c.ctx(), "", "", lifetime) // the district and the officer default to the caller's
 }

@@ -28,7 +28,7 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	if who.Service == nil {
 		lang := web.Language(r)
 		problem := newProblem(web.CodeDenied, lang)
-		problem.Detail = i18n.T("only a receipt or the token of a service can be used here").In(lang)
+		problem.Detail = i18n.T("this endpoint accepts only an applicant's receipt or a service token").In(lang)
 		return problem
 	}
 
@@ -38,7 +38,7 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	}
 	// The id is empty if the request has no Acting-For header. The service can then read only districts and offers.
 	if id != "" && !isApplicant {
-		return actingForProblem(r, web.CodeDenied, "here a service acts only for applicants; write applicant: before the id")
+		return actingForProblem(r, web.CodeDenied, "at this endpoint a service can act only for an applicant; prefix the id with «applicant:»")
 	}
 	state.login = id
 	return nil

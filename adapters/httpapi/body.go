@@ -129,7 +129,7 @@ func scanJSON(body []byte, maxValues int) *jsonScanner {
 // scanValue reads one JSON value and reports whether it is acceptable. depth counts the objects and arrays around it.
 func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	if sc.valuesLeft == 0 {
-		return sc.fail("body", "there are too many values")
+		return sc.fail("body", "the JSON document has too many values")
 	}
 	sc.valuesLeft--
 
@@ -160,7 +160,7 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 func (sc *jsonScanner) scanContainer(opening json.Delim, place string, depth int) bool {
 	// Each level is a recursive call and lengthens the place of every string in it, so the depth must be bounded.
 	if depth > maxJSONDepth {
-		return sc.fail("body", "nested too deeply")
+		return sc.fail("body", "the JSON document is nested too deeply")
 	}
 
 	seenNames := map[string]bool{}

@@ -75,7 +75,7 @@ func (c *call) loadDistrict(
 	}
 
 	if source.DeclaresProcedure(in.RawBody) { // LoadDistricts would publish it
-		return doc, c.invalid("body", "this is a procedure; send a district file")
+		return doc, c.invalid("body", "this is a procedure file; send a district file instead")
 	}
 	file := source.File{Name: in.District + ".yaml", Text: in.RawBody}
 	return admin.For(c.within(in.District)).LoadDistricts(c.ctx(), []source.File{file}, options)

@@ -65,9 +65,9 @@ func TestInvitationLinkDoesNotRevealSecondFactorSecret(t *testing.T) {
 		t.Error("a reload shows another key")
 	}
 	form := url.Values{"invitation": {secret}, "password": {"correct horse battery"}, "code": {w.appCode(t, others[0])}}
-	expectPage(t, officer.send(t, "/password", form), 422, "the code is wrong", key)
+	expectPage(t, officer.send(t, "/password", form), 422, "the authenticator code is wrong", key)
 	form.Set("code", w.appCode(t, key))
-	expectPage(t, newBrowser(w, base).send(t, "/password", form), 422, "the code is wrong")
+	expectPage(t, newBrowser(w, base).send(t, "/password", form), 422, "the authenticator code is wrong")
 	officer.Handler = w
 	expectPage(t, officer.send(t, "/password", form), 303)
 	if len(officer.cookies) != 2 || officer.cookies["motcua-device"] == nil {

@@ -83,7 +83,7 @@ func (c *call) admitFeed() error {
 	if c.tails.open[who] >= limit {
 		return &errs.Error{
 			Kind:    errs.ErrQuota,
-			Message: i18n.T("one person can have only %d feeds open", limit),
+			Message: i18n.T("too many live feeds: one person can have at most %d open at a time", limit),
 			Hint:    i18n.T("close some pages or connections"),
 		}
 	}

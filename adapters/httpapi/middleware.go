@@ -34,7 +34,7 @@ func (s *server) protect(next http.Handler) http.Handler {
 			// A foreign name that resolves to this server would make its site's pages same-origin (DNS rebinding).
 			lang := web.Language(r)
 			problem := newProblem(web.CodeHost, lang)
-			problem.Detail = i18n.T("the server does not answer to that host name; use its public URL, or have its operator allow the name").In(lang)
+			problem.Detail = i18n.T("this host name is not allowed; use the server's public URL, or ask the operator to allow the name").In(lang)
 			s.writeError(writer, r, problem)
 		case isAllowedOrigin && isPreflight(r):
 			// A browser asks whether a page of one of Config.Origins may call the API. It sends no credentials with

@@ -58,7 +58,7 @@ var operations = []operation{
 	{
 		"district-export", http.MethodGet, "/districts/{district}/file", auth.OpDistrictLoad,
 		handle((*call).showDistrictFile),
-		i18n.T("Get the district's current file, to edit it and load it again"),
+		i18n.T("Export the district's configuration as a file that can be edited and loaded again"),
 	},
 	{
 		"district-cancel", http.MethodDelete, "/districts/{district}/plans/{plan}", auth.OpDistrictLoad,
@@ -86,7 +86,7 @@ var operations = []operation{
 	},
 	{
 		"procedure-publish", http.MethodPost, "/procedures", auth.OpProcedurePublish, handle((*call).publishProcedure),
-		i18n.T("Publish a procedure for all districts; publish the procedures it opens first"),
+		i18n.T("Publish a procedure for all districts; the procedures of its child cases must be published first"),
 	},
 	{
 		"procedure-adopt", http.MethodPost, "/adoptions", auth.OpProcedureAdopt, handle((*call).adopt),
@@ -108,15 +108,15 @@ var operations = []operation{
 	},
 	{
 		"case-show", http.MethodGet, "/cases/{case}", auth.OpCaseShow, handle((*call).showCase),
-		i18n.T("Show a case: who holds it, what they must do, by when, and where it has been"),
+		i18n.T("Show a case: its assignee, what they must do, by when, and its history"),
 	},
 	{
 		"case-options", http.MethodPost, "/cases/{case}/options", auth.OpCaseShow, handle((*call).showOptions),
-		i18n.T("List the moves possible now, their inputs, and why others are not possible"),
+		i18n.T("List the transitions that are possible now, their inputs, and why the others are not possible"),
 	},
 	{
 		"case-do", http.MethodPost, "/cases/{case}/commands", auth.OpCaseDo, handle((*call).doCommand),
-		i18n.T("Make a move"),
+		i18n.T("Make a transition"),
 	},
 	{
 		"case-reassign", http.MethodPost, "/cases/reassign", auth.OpCaseDo, handle((*call).reassign),
@@ -151,7 +151,7 @@ var operations = []operation{
 	{
 		"applicant-offer", http.MethodGet, "/applicant/districts/{district}/offers/{procedure}", portals,
 		handle((*call).showOffer),
-		i18n.T("Show an offer with its form"),
+		i18n.T("Show a procedure offered to applicants, with its application form"),
 	},
 	{
 		"applicant-upload", http.MethodPost, "/applicant/uploads", applicants, handleUpload((*call).uploadAsApplicant),
@@ -167,7 +167,7 @@ var operations = []operation{
 	},
 	{
 		"applicant-case", http.MethodGet, "/applicant/cases/{case}", applicants, handle((*call).showOwnCase),
-		i18n.T("Show an applicant's case, with its asks, actions and papers"),
+		i18n.T("Show an applicant's case: what is requested of them, their possible actions, and the documents issued"),
 	},
 	{
 		"applicant-do", http.MethodPost, "/applicant/cases/{case}/actions/{id}", applicants, handle((*call).takeAction),
@@ -191,7 +191,7 @@ var operations = []operation{
 	// case.go
 	{
 		"mine", http.MethodGet, "/mine", auth.OpWorkList, handle((*call).listWork),
-		i18n.T("List an officer's work: held, unclaimed, as a substitute, waiting"),
+		i18n.T("List an officer's worklist: assigned, unclaimed, covered as a substitute, and waiting"),
 	},
 	{
 		"find", http.MethodGet, "/find", auth.OpCaseList, handle((*call).searchCases),
@@ -207,7 +207,7 @@ var operations = []operation{
 	// feed.go
 	{
 		"feed", http.MethodGet, "/feed", auth.OpFeed, mountFeed,
-		i18n.T("Follow a district's log as entries are written"),
+		i18n.T("Stream a district's log as entries are written"),
 	},
 
 	// notification.go
@@ -259,7 +259,7 @@ var operations = []operation{
 	},
 	{
 		"approval-show", http.MethodGet, "/approval", auth.OpEpochApprove, handle((*call).showApproval),
-		i18n.T("Show whether a restored database awaits approval, and what that will send"),
+		i18n.T("Show whether a restored database awaits approval, and what will be sent once it is approved"),
 	},
 	{
 		"approval-give", http.MethodPost, "/approval", auth.OpEpochApprove, handle((*call).approve),
@@ -302,14 +302,14 @@ var operations = []operation{
 	},
 	{
 		"checkpoint-list", http.MethodGet, "/checkpoints", anybody, handle((*call).listCheckpointedLogs),
-		i18n.T("List the districts that have a seal"),
+		i18n.T("List the districts that have a checkpoint"),
 	},
 	{
 		"district-checkpoint", http.MethodGet, "/districts/{district}/checkpoint", anybody, handle((*call).showCheckpoint),
-		i18n.T("Seal a district's log as it is now, for a witness to keep"),
+		i18n.T("Get a checkpoint of a district's current log, for a witness to keep"),
 	},
 	{
 		"coverage", http.MethodGet, "/coverage", auth.OpProcedureShow, handle((*call).showCoverage),
-		i18n.T("Say whether all wards are identical, or list the exceptions"),
+		i18n.T("Check that all wards follow their province's standard, and list the exceptions"),
 	},
 }

@@ -50,7 +50,7 @@ func addActingFor(r *http.Request, who view.Identity) (view.Identity, error) {
 		return who, nil
 	}
 	if who.Service == nil {
-		return who, actingForProblem(r, web.CodeDenied, "only the token of a service can act for somebody")
+		return who, actingForProblem(r, web.CodeDenied, "only a service token can act on behalf of another person")
 	}
 
 	id, isApplicant, err := readActingFor(r)

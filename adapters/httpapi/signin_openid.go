@@ -61,8 +61,8 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 	if errors.Is(err, errs.ErrUnauthenticated) {
 		return next, &errs.Error{
 			Kind:    errs.ErrDenied,
-			Message: i18n.T("this login is not linked to an officer who holds a post here"),
-			Hint:    i18n.T("ask an administrator to add it as login in the district file"),
+			Message: i18n.T("this login is not linked to any current officer"),
+			Hint:    i18n.T("ask an administrator to enter it as your «login» in the district file"),
 		}
 	}
 	if err != nil {

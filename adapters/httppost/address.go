@@ -11,7 +11,7 @@ import (
 // The errors with which a [Sender] rejects an address. Each has a Text method that returns it in both languages.
 var (
 	// ErrInternal rejects an address that is neither public nor in an allowed range.
-	ErrInternal error = &addressError{"the address is internal; use a public one, or ask the server's operator to allow it"}
+	ErrInternal error = &addressError{"the address is on an internal network; use a public address, or ask the server's operator to allow this one"}
 	// ErrPlain rejects unencrypted HTTP to an address outside the allowed ranges.
 	ErrPlain error = &addressError{"a public address needs HTTPS"}
 

@@ -293,18 +293,18 @@ func TestInvalidSheetsReportAllDiagnosticsAndLoadNothing(t *testing.T) {
 		"a, row 7: no district has the code «99»",
 		"a, row 8: that district has no unit «Nam»; write one of these: Tân An; Tân Ân",
 		"a, row 9: «Tân An» names no unit",
-		"a, row 10: a department has the units",
+		"a, row 10: this department has no staff rows",
 		"a, row 11: code «1-6»",
-		"a, row 12: class «xa-xôi»",
+		"a, row 12: the district's class «xa-xôi»",
 		"b, row 8: no district has the code «77»",
-		"b, row 9: the login «Yen» is also in b, row 2",
+		"b, row 9: the login «Yen» also appears in b, row 2",
 		"b, row 10: the login «lan» is in use",
 		"b, row 11: «cuc» is in this unit already, in b, row 5",
 		"b, row 12: that district has no unit «Phòng Lạ»",
 		"b, row 13: «singer» has an unknown role",
 		`b, row 14: "g g" cannot be`,
 		"b, row 15: ",
-		"b, row 16: «clerk» stands under no heading",
+		"b, row 16: «clerk» is in a column without a heading",
 		"b, row 17: the cell «Roles» is empty",
 	)
 	f.expectRefusal([]string{districtSheet, "Code,Login,Name,Unit\n"}, "b, row 1: the column «Roles» is missing")
@@ -338,7 +338,7 @@ func TestReloadingOldWorkbookKeepsReplacedValues(t *testing.T) {
 	f.mustLoad(old)
 	f.mustLoad(headings + "4,Phường Tân An,island,2 phố Mới,0900 000 200,4: Phòng Văn hóa\n")
 
-	if records, notes := f.mustLoad(old); records != 0 || strings.Count(notes, "has replaced it") != 5 {
+	if records, notes := f.mustLoad(old); records != 0 || strings.Count(notes, "has since changed it") != 5 {
 		t.Errorf("the old workbook adds %d records, and the notes are %q", records, notes)
 	}
 }

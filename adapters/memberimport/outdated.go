@@ -64,6 +64,6 @@ func (p *plan) accepts(m *member, cell string, hasValue func(*organisation.View)
 }
 
 func (p *plan) noteOutdated(m *member, cell string) {
-	p.notes.add(m.row.place, "«%s» was left out, because «%v» has replaced it; to bring it back, change the district itself",
+	p.notes.add(m.row.place, "«%s» was ignored, because «%v» had this value before and has since changed it; to restore the value, edit that district directly",
 		cell, m.file.Title)
 }

@@ -141,9 +141,9 @@ func (p *plan) addDistrict(r row) {
 	case m.isListed():
 		p.diagnostics.add(r.place, "the code «%s» is also in %v; correct it, or delete one of the rows", code, m.row.text())
 	case p.existing[m.id].Organisation.Membership() == nil:
-		p.notes.add(r.place, "«%v» exists already, and does not follow the province's standard until it joins", p.existing[m.id].Title)
+		p.notes.add(r.place, "«%v» already exists, but will not follow the province's standard until it joins as a member", p.existing[m.id].Title)
 	case r.cell(levelColumn) != "" && m.isDepartment != isDepartment:
-		p.diagnostics.add(r.place, "«%v» has this code and another level; correct the code or the level", p.existing[m.id].Title)
+		p.diagnostics.add(r.place, "«%v» already has this code, but at a different level; correct the code or the level", p.existing[m.id].Title)
 	}
 	p.list(m, r)
 }
@@ -176,7 +176,7 @@ func (p *plan) newMember(r row, isDepartment bool) *member {
 	m.file = &organisation.File{District: m.id, Code: code, Province: p.province.District}
 
 	if codeKey(code) == "" || suffix == "-" {
-		p.diagnostics.add(r.place, "«%s» is not a code; write the office's own, such as 00004", r.cell(codeColumn))
+		p.diagnostics.add(r.place, "«%s» is not a valid code; write the office's official code, such as 00004", r.cell(codeColumn))
 	}
 	return m
 }
@@ -220,7 +220,7 @@ func (p *plan) checkIsNew(m *member) {
 
 	first := p.members[slices.IndexFunc(p.members, func(other *member) bool { return other.id == m.id })]
 	if first != m && first.isNew {
-		p.diagnostics.add(m.row.place, "the title and code are too like those in %v; change one of them", first.row.text())
+		p.diagnostics.add(m.row.place, "the title and code are too similar to those in %v, so both districts would get the same id; change the title or the code", first.row.text())
 	}
 }
 

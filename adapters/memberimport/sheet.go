@@ -252,10 +252,10 @@ func (b *book) addRow(r row, isHidden bool) {
 	}
 
 	if isHidden { // loading it could give a post to somebody unseen, and skipping it could lose a ward
-		b.diagnostics.add(r.place, "the row is hidden or filtered out; show it, or delete it")
+		b.diagnostics.add(r.place, "the row is hidden or filtered out; unhide it, or delete it")
 	}
 	if extra := clean(strings.Join(cells[len(r.headings):], " ")); extra != "" {
-		b.diagnostics.add(r.place, "«%s» stands under no heading; move it into its cell, or delete it", extra)
+		b.diagnostics.add(r.place, "«%s» is in a column without a heading; move it to the right column, or delete it", extra)
 	}
 	for _, column := range requiredColumns(r.headings) {
 		if slices.Contains(r.headings, column) && r.cell(column) == "" {

@@ -29,7 +29,7 @@ func (p *plan) addAllStaff() {
 			continue
 		}
 		if m.isNew && m.isDepartment && m.staff == nil {
-			p.diagnostics.add(m.row.place, "a department has the units that its staff rows name; add at least one such row")
+			p.diagnostics.add(m.row.place, "this department has no staff rows, from which its units are created; add at least one row to the staff sheet")
 		}
 
 		m.posts = map[string]row{}
@@ -44,7 +44,7 @@ func (p *plan) addAllStaff() {
 			case !isRepeated:
 				firstRows[key] = r
 			case !isSamePerson(first, r):
-				p.diagnostics.add(r.place, "the login «%s» is also in %v, with another district, name or address; give each person their own", login, first.text())
+				p.diagnostics.add(r.place, "the login «%s» also appears in %v with a different district, name or e-mail address; give each person their own login", login, first.text())
 			}
 			p.addPost(m, r)
 		}

@@ -186,7 +186,7 @@ func (s *Store) addWorkerAlerts(ctx context.Context, alerts *alertList) error {
 			alert = adminview.Alert{
 				What:   "worker",
 				Left:   stallGrace,
-				Cause:  i18n.T("A worker of Citus is at fault: %v.", finding.Why),
+				Cause:  i18n.T("A Citus worker has a problem: %v.", finding.Why),
 				Remedy: followTheLog,
 			}
 		}
@@ -230,7 +230,7 @@ func (s *Store) addPasswordAlerts(ctx context.Context, alerts *alertList) error 
 			What:   "password",
 			Left:   expiry.Sub(alerts.now) - passwordNotice,
 			Cause:  i18n.T("The server's password for PostgreSQL is valid only until %s.", date),
-			Remedy: i18n.T("The operator extends it with alter role … valid until."),
+			Remedy: i18n.T("The operator should extend the password with «alter role … valid until»."),
 		})
 	}
 	return nil
@@ -329,12 +329,12 @@ func (s *Store) checkStandby(ctx context.Context) error {
 
 var (
 	standbyUnreachable = i18n.T("Nothing can be saved, because the database's synchronous standby does not answer.")
-	standbyRemedy      = i18n.T("The operator restores the standby or its network.")
-	followTheLog       = i18n.T("The server's operator reads the server log, which names what to fix.")
+	standbyRemedy      = i18n.T("The operator should restore the standby or its network connection.")
+	followTheLog       = i18n.T("The operator should read the server log, which says what to fix.")
 
 	noSynchronousStandby = adminview.Alert{
 		What: "standby", Left: standbyGrace,
 		Cause:  i18n.T("No standby of the database is synchronous, so a failover can lose acknowledged work."),
-		Remedy: i18n.T("The operator sets synchronous_standby_names once a standby has caught up."),
+		Remedy: i18n.T("The operator should set synchronous_standby_names once a standby has caught up."),
 	}
 )

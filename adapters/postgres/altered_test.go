@@ -303,17 +303,17 @@ func TestAuditDetectsOrphanRows(t *testing.T) {
 			"journal",
 			"update motcua.journal set command_id = " + zero +
 				" where command_id = (select min(command_id::text)::uuid from motcua.journal)",
-			"holds an impossible value",
+			"contains an invalid value",
 		},
 		{"journal", "update motcua.journal set case_id = " + zero + " where position = 1", ""},
-		{"cases", "update motcua.cases set follows = " + zero + " where follows is null", "holds an impossible value"},
+		{"cases", "update motcua.cases set follows = " + zero + " where follows is null", "contains an invalid value"},
 		{
 			"cases",
 			"update motcua.cases set case_id = " + zero +
 				" where case_id = (select max(case_id::text)::uuid from motcua.cases where follows is not null)",
 			"",
 		},
-		{"cases", "update motcua.cases set wake_at = '0001-01-01 00:00:00+00' where wake_at is null", "holds an impossible value"},
+		{"cases", "update motcua.cases set wake_at = '0001-01-01 00:00:00+00' where wake_at is null", "contains an invalid value"},
 		{"cases", "update motcua.cases set sweep_at = null where wake_at is not null", "sweep_at"},
 		{"cases", "update motcua.cases set sweep_at = greatest(wake_at, at) + interval '1 microsecond' where wake_at is not null", "sweep_at"},
 		{"item", "update motcua.item set district = 'elsewhere'", "item.district"},

@@ -204,7 +204,7 @@ func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 				Name:   answer.host,
 				Value:  answer.err.Error(),
 				Wanted: "ok",
-				Why:    i18n.T("the worker does not answer, so its districts cannot work"),
+				Why:    i18n.T("the Citus worker is not responding, so the districts stored on it are unavailable"),
 				Alarm:  true,
 			})
 			continue

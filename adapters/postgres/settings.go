@@ -133,7 +133,7 @@ var rules = []rule{
 	},
 	{
 		name: "full_page_writes", wanted: "on", ok: equals("on"),
-		why: i18n.T("a power cut could tear a page"),
+		why: i18n.T("a power cut could leave a data page half written"),
 	},
 	{
 		name: "synchronous_commit", wanted: "on", ok: isDurableCommit,
@@ -141,19 +141,19 @@ var rules = []rule{
 	},
 	{
 		name: "synchronous_commit of a role", wanted: "on", ok: noneOf("off", "local"),
-		why: i18n.T("a role or database overrides it"),
+		why: i18n.T("a role or database overrides synchronous_commit, so acknowledged commits could be lost"),
 	},
 	{
 		name: "default_transaction_isolation", wanted: "read committed", ok: equals("read committed"),
-		why: i18n.T("the commit function relies on it"),
+		why: i18n.T("motcua's commit function relies on this isolation level"),
 	},
 	{
 		name: "pg_is_in_recovery", wanted: "false", ok: equals("false"),
-		why: i18n.T("a standby cannot write"),
+		why: i18n.T("the server is a read-only standby"),
 	},
 	{
 		name: "default_transaction_read_only", wanted: "off", ok: equals("off"),
-		why: i18n.T("nothing could be written"),
+		why: i18n.T("transactions are read-only, so nothing can be saved"),
 	},
 	{
 		name: "TimeZone", wanted: "UTC", ok: equals("UTC"),
@@ -165,7 +165,7 @@ var rules = []rule{
 	},
 	{
 		name: "max_prepared_transactions", wanted: "0", ok: isZeroUnlessCitus,
-		why: i18n.T("a forgotten prepared transaction holds its locks forever; if the server preloads Citus, that raises it, and a database without Citus needs another server"),
+		why: i18n.T("a forgotten prepared transaction holds its locks forever; preloading Citus raises this setting, so a database without Citus needs a server that does not preload it"),
 	},
 	{
 		name: "login of the role", wanted: "true", ok: isTrueIfCitus,
@@ -177,7 +177,7 @@ var rules = []rule{
 	},
 	{
 		name: "track_counts", wanted: "on", ok: equals("on"),
-		why: i18n.T("autovacuum needs the counts"),
+		why: i18n.T("autovacuum needs these statistics"),
 	},
 	{
 		name: "superuser", wanted: "false", ok: equals("false"),
@@ -205,19 +205,19 @@ var rules = []rule{
 	},
 	{
 		name: "max_wal_size", wanted: "4GB", warn: true, ok: integer(func(n int64) bool { return n >= 4096 }),
-		why: i18n.T("frequent checkpoints slow down writes"),
+		why: i18n.T("frequent WAL checkpoints slow down writes"),
 	},
 	{
 		name: "checkpoint_timeout", wanted: "15min", warn: true, ok: integer(func(n int64) bool { return n >= 900 }),
-		why: i18n.T("frequent checkpoints slow down writes"),
+		why: i18n.T("frequent WAL checkpoints slow down writes"),
 	},
 	{
 		name: "wal_compression", wanted: "lz4", warn: true, ok: noneOf("off"),
-		why: i18n.T("page images make up most of the WAL"),
+		why: i18n.T("full-page images make up most of the WAL"),
 	},
 	{
 		name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
-		why: i18n.T("only the commit function should set them; elsewhere they slow down reports"),
+		why: i18n.T("only the commit function should change planner settings; set on a role, they slow down reports"),
 	},
 	{
 		name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
@@ -225,11 +225,11 @@ var rules = []rule{
 	},
 	{
 		name: "settings of motcua.journal", warn: true, ok: equals(journalSettings), wanted: journalSettings,
-		why: i18n.T("its statistics and visibility map fall behind as it grows"),
+		why: i18n.T("the table's statistics and visibility map become stale as the table grows"),
 	},
 	{
 		name: "settings of motcua.district", warn: true, ok: equals(districtSettings), wanted: districtSettings,
-		why: i18n.T("every commit updates its rows"),
+		why: i18n.T("every commit updates a row of this table"),
 	},
 }
 
@@ -356,7 +356,7 @@ func evaluateBlockers(blockers []vacuumBlocker, firstSeen map[string]time.Time) 
 				Name:   blocker.What,
 				Value:  held.Truncate(time.Second).String(),
 				Wanted: "< " + warnAfter.String(),
-				Why:    i18n.T("it holds an old snapshot, so dead rows cannot be removed; terminate it"),
+				Why:    i18n.T("this holds an old snapshot, which stops vacuum from removing dead rows; terminate it"),
 				Alarm:  held >= alarmAfter,
 				held:   held,
 			})

@@ -90,7 +90,7 @@ func (req *request) readAnswers(task *submission) *answers {
 	given := &answers{values: url.Values{}, files: map[string]int{}}
 	posted := url.Values{}
 	if err := req.readParts(task, posted, given); err != nil {
-		given.addProblem("", req.tr("The form did not arrive whole. Please check it and send it again."))
+		given.addProblem("", req.tr("We did not receive the whole form. Please check it and send it again."))
 	}
 
 	given.formID = posted.Get("form")
@@ -192,7 +192,7 @@ func (req *request) store(task *submission, field *view.FormField, part *multipa
 		given.addProblem(field.Name, req.tr("The file «%s» is larger than %s.", part.FileName(), limit)+" "+
 			req.tr("Scan or photograph it at a lower quality, or send each page as a file of its own."))
 	case content.err != nil: // the sender has failed, and not the server
-		given.addProblem(field.Name, req.tr("The file «%s» did not arrive whole.", part.FileName()))
+		given.addProblem(field.Name, req.tr("The file «%s» did not finish uploading.", part.FileName()))
 	case errors.Is(err, errs.ErrInvalid) && content.hasContent && !takesAdvisedTypes:
 		given.addProblem(field.Name, req.tr("The file «%s» is of a type that we cannot take. %s", part.FileName(), field.Limits))
 	case err != nil:

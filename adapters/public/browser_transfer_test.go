@@ -63,7 +63,7 @@ func TestCitizenTracksTwiceTransferredCaseOnPhoneScreen(t *testing.T) {
 	f.check(f.Advance(t.Context(), monday.Add(25*time.Hour)))
 	f.transition(receipt.Number, "an", engine.Transfer, input{"district": "xa-b", "reason": reason})
 	lookUp()
-	inspect("first", "transferred to Binh Minh ward", "3 phố Bến", "It was first promised for", "Monday 23 Nov")
+	inspect("first", "transferred to Binh Minh ward", "3 phố Bến", "The original due date was", "Monday 23 Nov")
 	b.Submit("Notice: Application transferred to Binh Minh ward")
 	inspect("notice", "Phường Bình Minh", "Mai Thị Hoa")
 

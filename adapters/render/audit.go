@@ -38,7 +38,7 @@ func auditText(audit auditview.Audit, lang i18n.Lang) string {
 
 	p.firstMissingAttachment(&audit)
 	for i, found := range audit.Findings {
-		heading := textIf(i == 0, p.Tr("To be explained:\n"))
+		heading := textIf(i == 0, p.Tr("Needs an explanation:\n"))
 		p.Line("%s  %s: %s", heading, found.District, found.Message.In(lang))
 		if len(found.Cases) > casesPerLine { // a message may name only the first few
 			for numbers := range slices.Chunk(found.Cases, casesPerLine) {
@@ -71,7 +71,7 @@ func (p *Printer) auditVerdict(audit *auditview.Audit) {
 
 func (p *Printer) firstMissingAttachment(audit *auditview.Audit) {
 	if missing := audit.FirstMissingAttachment; missing != nil {
-		p.Line("%s", p.Tr("First document without a file: case %s, entry %d: %s",
+		p.Line("%s", p.Tr("First document whose file is missing: case %s, entry %d: %s",
 			missing.Number, missing.Seq, missing.Message.In(p.Lang)))
 	}
 }
@@ -84,15 +84,15 @@ func (p *Printer) auditDates(audit *auditview.Audit) {
 
 	asOf := view.FormatTime(audit.AsOf, audit.Zone)
 	if audit.Checkpointed.IsZero() {
-		p.Line("%s", p.Tr("Counted as of %s.", asOf))
+		p.Line("%s", p.Tr("Figures are as of %s.", asOf))
 		return
 	}
 
 	dated := view.FormatTime(audit.Dated, audit.Zone)
 	checkpointed := view.FormatTime(audit.Checkpointed, audit.Zone)
-	p.Line("%s", p.Tr("Counted as of %s. The database is dated %s, and the newest seal was received on %s.", asOf, dated, checkpointed))
+	p.Line("%s", p.Tr("Figures are as of %s. The database is dated %s, and the newest checkpoint was received on %s.", asOf, dated, checkpointed))
 	if len(audit.Figures) > 1 && audit.Checkpointed.After(audit.Dated) {
-		p.Line("%s", p.Tr("A seal advances the time only for its own district."))
+		p.Line("%s", p.Tr("A newer checkpoint advances the as-of time only for its own district."))
 	}
 }
 
@@ -131,7 +131,7 @@ func (p *Printer) auditTotals(v auditview.Audit) []string {
 			totals = append(totals, p.Tr(msg, n))
 		}
 	}
-	add(v.MissingAttachments, "%d {document|documents} with no file here")
+	add(v.MissingAttachments, "%d {document|documents} whose file is not stored here")
 	add(v.Erased, "%d personal {value|values} erased")
 	add(v.Withheld, "%d personal {value|values} left out of this copy")
 	return totals

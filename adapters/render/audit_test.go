@@ -60,7 +60,7 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	for _, want := range []string{
 		"Kept Confirmed Unconfirmed Late Pending Possible buck-passing w29 2 0 30 0 0 1",
 		"w25 2 0 26 0 0 1 25 other districts 50 0 325 0 0 25 in all 60 0 465 0 0 30",
-		"all): promise: 465 cases rest on the office's word (a, …) check0: w0: it; and 1 more",
+		"list): promise: 465 cases are on time only by the office's own unconfirmed record (a, …) check0: w0: it; and 1 more",
 		"check18, check19",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
@@ -84,7 +84,7 @@ func TestAuditSummaryExplainsWhySampleExceedsTable(t *testing.T) {
 		Findings: []auditview.AuditFinding{{Check: auditview.CheckOriginalDue, Count: 23}},
 	}
 
-	const want = "23 cases rest on the office's word; the table counts 18, the others being confidential or counted in"
+	const want = "23 cases are on time only by the office's own unconfirmed record; the table counts only 18, because the others are confidential or are counted with"
 	if text := (AuditSummary{Audit: audit}).Text(i18n.EN); !strings.Contains(text, want) {
 		t.Errorf("%q is not in\n%s", want, text)
 	}

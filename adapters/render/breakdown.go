@@ -25,7 +25,7 @@ func RowFigures(row *view.BreakdownRow, lang i18n.Lang) (used, allowed, overrun 
 // WaitingRow gathers the spans that are in no row of an account, so that a table covers the whole time. It returns nil
 // if they took no time.
 func WaitingRow(breakdown *view.TimeBreakdown, lang i18n.Lang) *view.BreakdownRow {
-	row := &view.BreakdownRow{Title: i18n.T("Waiting, which is charged to nobody").In(lang)}
+	row := &view.BreakdownRow{Title: i18n.T("Waiting time, which is charged to nobody").In(lang)}
 	for _, span := range breakdown.Spans {
 		if span.Reason == "waiting" {
 			row.Spans = append(row.Spans, span)
@@ -42,7 +42,7 @@ func WaitingRow(breakdown *view.TimeBreakdown, lang i18n.Lang) *view.BreakdownRo
 // Lateness says by how much a late case is late.
 func Lateness(breakdown *view.TimeBreakdown, lang i18n.Lang) string {
 	if breakdown.LateSeconds == 0 { // as on the evening of the due date
-		return i18n.T("Late, but by no working time").In(lang)
+		return i18n.T("Late, but no working time has passed after the due date").In(lang)
 	}
 	return i18n.T("Late by %s of working time", breakdownHours(breakdown.LateSeconds, lang)).In(lang)
 }
@@ -65,7 +65,7 @@ func (p *Printer) writeBreakdown(breakdown *view.TimeBreakdown) {
 	}
 
 	table := breakdownTable{below: map[int][]string{}}
-	table.rows.Row(p.Tr("STEP"), p.Tr("USED"), p.Tr("ALLOWED"), p.Tr("EXCESS"))
+	table.rows.Row(p.Tr("STEP"), p.Tr("USED"), p.Tr("BUDGET"), p.Tr("OVERRUN"))
 	table.addSteps(steps, "", p.Lang)
 	p.Line("%s", p.Tr("Working time, step by step:"))
 	table.write(p)
@@ -105,7 +105,7 @@ func (t *breakdownTable) addSteps(steps []view.BreakdownRow, indent string, lang
 		for _, request := range step.Requests {
 			t.addLine(inside + request.Title)
 			if request.Breakdown == nil { // the request cannot be read, or is confidential while its parent is not
-				t.addLine(inside + "  " + i18n.T("Its steps cannot be shown.").In(lang))
+				t.addLine(inside + "  " + i18n.T("The steps of this case cannot be shown.").In(lang))
 			} else {
 				t.addSteps(request.Breakdown.Steps, inside+"  ", lang)
 			}

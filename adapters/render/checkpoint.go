@@ -49,9 +49,9 @@ func witnessedText(w Witnessed, lang i18n.Lang) string {
 }
 
 var witnessTexts = map[checkpoint.Status]i18n.Text{
-	checkpoint.StatusFirst:       i18n.T("{entries}, the first seal"),
-	checkpoint.StatusProved:      i18n.T("{entries}, extends the seal of {earlier}"),
-	checkpoint.StatusUnproved:    i18n.T("{entries}; it came without a proof, so only an audit can tell whether it extends the seal of {earlier}"),
-	checkpoint.StatusContradicts: i18n.T("CONTRADICTS the seal of {earlier}: {why}. Both are kept."),
-	checkpoint.StatusMissing:     i18n.T("NO SEAL: {why}"),
+	checkpoint.StatusFirst:       i18n.T("{entries}, the first checkpoint"),
+	checkpoint.StatusProved:      i18n.T("{entries}, extends the checkpoint of {earlier}"),
+	checkpoint.StatusUnproved:    i18n.T("{entries}; no consistency proof was included, so only an audit can tell whether this extends the checkpoint of {earlier}"),
+	checkpoint.StatusContradicts: i18n.T("CONTRADICTS the checkpoint of {earlier}: {why}. Both checkpoints are kept."),
+	checkpoint.StatusMissing:     i18n.T("NO CHECKPOINT: {why}"),
 }

@@ -68,7 +68,7 @@ var periodicColumns = []struct {
 }{
 	{i18n.T("Carried over"), func(r *report.CaseRow) bool { return r.IsCarriedOver }},
 	{i18n.T("in_period::Received"), func(r *report.CaseRow) bool { return r.IsNew }},
-	{i18n.T("Settled"), func(r *report.CaseRow) bool { return r.IsResolved }},
+	{i18n.T("Resolved"), func(r *report.CaseRow) bool { return r.IsResolved }},
 	{i18n.T("On time"), func(r *report.CaseRow) bool { return r.IsResolved && !r.IsLate }},
 	{i18n.T("prescribed::Late"), func(r *report.CaseRow) bool { return r.IsLate }},
 	{i18n.T("Ended otherwise"), func(r *report.CaseRow) bool { return r.IsDropped }},

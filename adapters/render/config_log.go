@@ -10,7 +10,7 @@ import (
 func configLogHistoryText(history adminview.ConfigLogHistory, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	changes := history.Changes
-	p.Line("%s — %s", history.Title, p.Tr("%d {register change|register changes}", len(changes)))
+	p.Line("%s — %s", history.Title, p.Tr("%d {configuration change|configuration changes}", len(changes)))
 	for i, change := range changes {
 		startsGroup := i == 0 || !change.At.Equal(changes[i-1].At) || change.By != changes[i-1].By
 		if startsGroup {

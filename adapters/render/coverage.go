@@ -24,7 +24,7 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 		p.Line("%s", p.vacancyLine(vacancy))
 	}
 	if len(coverage.Vacancies) > 0 {
-		p.Line("  %s", p.Tr("An officer does not count while on leave without a substitute, or for approving their own work."))
+		p.Line("  %s", p.Tr("A role is not filled by an officer who is on leave without a substitute, or who would have to approve their own work."))
 	}
 	for _, class := range slices.Sorted(maps.Keys(coverage.Classes)) {
 		p.Line("%s: %s", p.Tr("Class «%s»", class), places(coverage.Classes[class]))
@@ -47,9 +47,9 @@ func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 	case coverage.Wards <= 1:
 		return p.Tr("%d {procedure is|procedures are} in force, and there are no wards to compare.", coverage.Procedures)
 	case coverage.Provinces > 1:
-		return p.Tr("All %d wards are identical within their provinces.", coverage.Wards)
+		return p.Tr("All %d wards follow their province’s standard exactly.", coverage.Wards)
 	}
-	return p.Tr("All %d wards are identical.", coverage.Wards)
+	return p.Tr("All %d wards follow the standard exactly.", coverage.Wards)
 }
 
 func (p *Printer) vacancyLine(v admin.VacantRole) string {
@@ -57,8 +57,8 @@ func (p *Printer) vacancyLine(v admin.VacantRole) string {
 	places := p.places(v.DistrictTitles)
 	// Staff are given the rank, which the title of such a role does not name.
 	if rank, body := procedure.SplitRole(v.Role); body != "" {
-		return p.Tr("Nobody is “%s” (the role «%s» in the unit of «%s»), for %s: %s",
+		return p.Tr("No officer fills the role “%s” («%s» in the unit bound to «%s»), which is needed for %s: %s",
 			v.Title, rank, body, procedures, places)
 	}
-	return p.Tr("Nobody is “%s”, for %s: %s", v.Title, procedures, places)
+	return p.Tr("No officer fills the role “%s”, which is needed for %s: %s", v.Title, procedures, places)
 }

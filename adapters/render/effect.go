@@ -40,7 +40,7 @@ func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 		}
 		for _, continued := range district.Continued {
 			count := p.Tr("%d {change|changes}", continued.Records)
-			own.Lines = append(own.Lines, p.Tr("continues %s: %s", continued.Title, count))
+			own.Lines = append(own.Lines, p.Tr("successor of %s: %s", continued.Title, count))
 		}
 
 		i := slices.IndexFunc(groups, func(g EffectGroup) bool {
@@ -69,7 +69,7 @@ func (p *Printer) effectStatus(d *admin.DistrictEffect) string {
 
 	switch {
 	case d.Status == admin.EffectBehind:
-		return p.Tr("not reached yet, and will catch up by itself")
+		return p.Tr("not updated yet; will be updated automatically")
 	case d.Status == admin.EffectUnchanged:
 		return count
 	case d.IsOnlyNamed:
@@ -124,7 +124,7 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	for _, role := range effect.Unbound {
 		if role.IsOffice {
 			lines = append(lines,
-				p.Tr("The office «%s» (%s) is not bound, so the desk will record its answers.", role.Title, role.Role))
+				p.Tr("The office «%s» (%s) is not bound to a unit, so the desk will record its answers.", role.Title, role.Role))
 		}
 	}
 	return append(lines, p.openCaseLines(effect)...)
@@ -207,7 +207,7 @@ func (p *Printer) writeAffectedCases(districts []admin.DistrictEffect, isSummary
 		p.Line("  %s", p.Tr("Time limits that are no longer missed: %s", FormatCount(lifted)))
 	}
 	if confidential > 0 { // counted, so that the effect shows without naming the cases
-		p.Line("  %s", p.Tr("%d confidential {case is|cases are} no longer late for a time limit.", confidential))
+		p.Line("  %s", p.Tr("%d confidential {case no longer misses|cases no longer miss} one of the time limits.", confidential))
 	}
 
 	if isSummary && len(lines) > maxCaseLines {
@@ -247,7 +247,7 @@ func (p *Printer) affectedCaseLines(d *admin.DistrictEffect) (lines []string) {
 		}
 	}
 	for _, due := range d.NoLongerLate {
-		lines = append(lines, p.Tr("  case %s is no longer late for a time limit. %s", due.Number, due.Message))
+		lines = append(lines, p.Tr("  case %s no longer misses one of its time limits. %s", due.Number, due.Message))
 	}
 
 	for _, c := range d.Unattended {

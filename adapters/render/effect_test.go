@@ -31,7 +31,7 @@ func TestChangePreviewFor130WardsFitsOnOneScreen(t *testing.T) {
 		"127 districts (Ward 1, Ward 2, …): 1 change, in force from now\n  closed on Monday\n",
 		"  Open cases that are affected: 127\n",
 		"the JSON output lists all cases\nWard 7: 1 change, in force from now\n  closed on Tuesday\n",
-		"Far: not reached yet",
+		"Far: not updated yet",
 		"Foreign: also affected",
 		"Open cases of Permit that keep their version: 256\nThis was only a check",
 	} {

@@ -25,7 +25,7 @@ func ExampleText() {
 
 	fmt.Print(render.Text(page, i18n.EN))
 	// Output:
-	// CASE     DISTRICT  PROCEDURE  STATE       HOLDER              DUE
+	// CASE     DISTRICT  PROCEDURE  STATE       ASSIGNEE            DUE
 	// PP-0001  Borough   Permit     Validation  Alice (Front desk)  04/03/2026 17:00 STEP LATE
 }
 

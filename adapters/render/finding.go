@@ -16,7 +16,7 @@ func (p *Printer) writeItem(item *view.FindingGroup, indent string, at calendar.
 		p.Line("%s%s %s", indent, p.Tr("related findings:"), strings.Join(item.Also, "; "))
 	}
 	for _, message := range item.Further {
-		p.Line("%s%s %s", indent, p.Tr("besides:"), message)
+		p.Line("%s%s %s", indent, p.Tr("in addition:"), message)
 	}
 	p.writeAnswers(item.Answers, item.Respondents, indent, at)
 }

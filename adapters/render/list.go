@@ -42,7 +42,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	heading := []string{
 		p.Tr("CASE"), p.Tr("DISTRICT"), p.Tr("PROCEDURE"),
-		p.Tr("STATE"), p.Tr("HOLDER"), p.Tr("DUE"),
+		p.Tr("STATE"), p.Tr("ASSIGNEE"), p.Tr("DUE"),
 	}
 	hasApplicants := slices.ContainsFunc(list, func(c view.ListedCase) bool { return c.Applicant != "" })
 	if hasApplicants {
@@ -96,7 +96,7 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 		parts = append(parts, p.Tr("a correction needs confirmation"))
 	}
 	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == journal.Asked }) {
-		parts = append(parts, p.Tr("a leader has returned the answer"))
+		parts = append(parts, p.Tr("a leader has asked for a new explanation"))
 	}
 	for _, x := range c.Prompts {
 		parts = append(parts, x.Message)
@@ -117,7 +117,7 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 		return p.Tr("waiting on others")
 	case view.WhyVacant:
 		if c.Assignee.LacksReader { // officers have the role, but none who is available may see the case
-			return p.Tr("vacant: admit a reader who can claim it")
+			return p.Tr("vacant: grant access to an officer who can claim the case")
 		}
 		return p.Tr("vacant: an administrator must add an officer")
 	case view.WhyAbsent: // the reader leads the unit, and the case's officer is away without a substitute
@@ -125,5 +125,5 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 	}
 	// That leaves WhySubstitute: the case belongs to an officer for whom the reader stands in. The caller handles
 	// WhyAsked.
-	return p.Tr("for ") + c.ForName
+	return p.Tr("on behalf of ") + c.ForName
 }

@@ -292,7 +292,7 @@ func (s *mapSubject) origin(path procedure.Path) string {
 
 	switch numbers, _ := s.waysInto(path); len(numbers) {
 	case 0:
-		return s.tr("from the opening")
+		return s.tr("when the case is opened")
 	case 1:
 		return s.tr("from step %s", numbers[0])
 	default:
@@ -352,9 +352,9 @@ func (s *mapSubject) stepNote(step procedure.Step) string {
 	case step.WaitsFor != "": // it waits for a child case, or for an agency that the procedure does not name
 		return s.tr("Waits for another office")
 	case step.Name == s.proc.Definition.Decides:
-		return s.tr("Decides the case")
+		return s.tr("The case is decided here")
 	case len(step.Opens) > 0: // these are child cases, such as requests for opinions; each may have a condition
-		return s.tr("May ask %d {office|offices}", len(step.Opens))
+		return s.tr("May send a request to %d {office|offices}", len(step.Opens))
 	}
 	return ""
 }
@@ -375,7 +375,7 @@ func (s *mapSubject) measuredBudget(step procedure.Step) string {
 	if seconds == 0 {
 		return ""
 	}
-	return s.tr("map::allowed %s", s.duration(seconds))
+	return s.tr("map::budget %s", s.duration(seconds))
 }
 
 // ending names a final state and, if moves are counted, says how often a case has ended in it.

@@ -151,7 +151,7 @@ func (l *pathLayout) overrunText(card mapCard) string {
 	if !l.isBottleneck(card.Step) {
 		return ""
 	}
-	return l.tr("map::%s of excess", FormatOverrun(card.figures.OverrunSeconds, l.Lang))
+	return l.tr("map::%s of overrun", FormatOverrun(card.figures.OverrunSeconds, l.Lang))
 }
 
 // overrunURL returns the address of the cases behind the excess of the bottleneck. It is "" for any other card, and on

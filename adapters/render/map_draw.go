@@ -106,7 +106,7 @@ func (d *pathDrawing) drawTimesColumn() {
 	d.printf(`<g aria-hidden="true">`)
 
 	// A map without figures, or for a period in which no case moved, shows the limits that the procedure sets.
-	heading := d.tr("Time allowed")
+	heading := d.tr("Time budget")
 	if d.hasTransitions() {
 		heading = d.tr("Working time in each step")
 	}

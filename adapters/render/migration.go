@@ -13,14 +13,14 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	p.writeMigrationTotals(&migration)
 	p.writeMigratedCases(&migration, "")
 	if migration.Later > 0 { // a migration must not look like a way to improve the on-time figures
-		p.Line("%s", p.Tr("More time is given to %s. The first promise does not change.", p.Cases(migration.Later)))
+		p.Line("%s", p.Tr("The new version gives more time to %s. The original due dates do not change.", p.Cases(migration.Later)))
 	}
 	for _, waived := range migration.Waived {
-		p.Line("%s", p.Tr("«%s» is waived for %s. Each gets a finding that names who migrated it.", waived.Title, p.Cases(waived.Cases)))
+		p.Line("%s", p.Tr("The step «%s» is waived for %s. Each such case gets a finding that names the person who migrated it.", waived.Title, p.Cases(waived.Cases)))
 	}
 
 	for _, staying := range migration.Reasons {
-		p.Line("%s", p.Tr("Staying (%s): %s", strconv.Itoa(staying.Cases), staying.Reason))
+		p.Line("%s", p.Tr("Not migrated (%s): %s", strconv.Itoa(staying.Cases), staying.Reason))
 		p.writeMigratedCases(&migration, staying.Reason)
 	}
 
@@ -37,7 +37,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	p.Line("%s", p.Tr("%s, version %d → version %d", m.Title, m.From, m.To))
 	if m.IsUncounted {
-		p.Line("%s", p.Tr("The procedure is confidential: cases that fit migrate, but only those that you may see are counted."))
+		p.Line("%s", p.Tr("The procedure is confidential: all eligible cases are migrated, but only those that you may see are counted here."))
 	}
 
 	countsNone := m.Migrated+m.Stayed == 0
@@ -47,9 +47,9 @@ func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	case countsNone:
 		p.Line("%s", p.Tr("No open case is on version %d.", m.From))
 	case m.DryRun:
-		p.Line("%s", p.Tr("%s would migrate; %d would stay.", p.Cases(m.Migrated), m.Stayed))
+		p.Line("%s", p.Tr("%s would be migrated; %d would stay on the current version.", p.Cases(m.Migrated), m.Stayed))
 	default:
-		p.Line("%s", p.Tr("%s migrated; %d stayed.", p.Cases(m.Migrated), m.Stayed))
+		p.Line("%s", p.Tr("%s migrated; %d stayed on the old version.", p.Cases(m.Migrated), m.Stayed))
 	}
 }
 

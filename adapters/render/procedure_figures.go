@@ -18,7 +18,7 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	}
 	if doc.Bottleneck != nil { // there is none if no step has gone over its time
 		step := doc.Step(*doc.Bottleneck)
-		p.Line("%s", p.Tr("The bottleneck is step %[2]s: %[3]s of excess in %[1]d {case|cases}",
+		p.Line("%s", p.Tr("The bottleneck is step %[2]s: %[3]s of overrun in %[1]d {case|cases}",
 			step.Over, step.Number, FormatOverrun(step.OverrunSeconds, p.Lang)))
 	}
 
@@ -35,7 +35,7 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 func (p *Printer) writeStepFigures(steps []report.MapStep) {
 	rows := Table{{
 		p.Tr("STEP"), p.Tr("map::HERE"), p.Tr("OVERDUE"), p.Tr("STEP LATE"),
-		p.Tr("MEASURED"), p.Tr("MEDIAN"), p.Tr("P90"), p.Tr("ALLOWED"), p.Tr("EXCESS"),
+		p.Tr("MEASURED"), p.Tr("MEDIAN"), p.Tr("P90"), p.Tr("BUDGET"), p.Tr("OVERRUN"),
 	}}
 	for _, step := range steps {
 		var overrun *int64

@@ -125,7 +125,7 @@ func (w *procedurePhrases) target(b view.Branch) string {
 	case b.Refuse != nil:
 		return w.tr(" refused: ") + b.Refuse.In(w.lang)
 	case b.To == "":
-		return w.tr(" (stays)") + back
+		return w.tr(" (stays in this step)") + back
 	case w.useTitles:
 		return " → «" + w.stateTitle(b.To) + "»" + back
 	}

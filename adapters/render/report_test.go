@@ -28,7 +28,7 @@ func TestFindingAppearsInUnitReportAtOnceAndDistrictReportWhenReady(t *testing.T
 		want  string
 	}{
 		{report.ReportQuery{}, "Delay: Idle (2, warning)\n    long\n"},
-		{report.ReportQuery{}, "1 more awaits the unit's answer"},
+		{report.ReportQuery{}, "1 more finding awaits an explanation"},
 		{report.ReportQuery{Unit: "south"}, "Delay: Idle (3, warning)\n    fresh\n"},
 		{report.ReportQuery{All: true}, "Delay: Idle (3, warning)\n    fresh\n"},
 	} {
@@ -53,14 +53,14 @@ func TestPastPeriodReportStatesCutOffForItsHours(t *testing.T) {
 
 	past := textAt(end.AddDate(0, 0, 15))
 	for _, want := range []string{
-		"FINDINGS\n  These hours count until 31/03/2026 17:00,",
-		"on time in it)\n  These hours count until 15/04/2026 17:00,",
+		"FINDINGS\n  These hours are counted up to 31/03/2026 17:00,",
+		"on time in it)\n  These hours are counted up to 15/04/2026 17:00,",
 	} {
 		if !strings.Contains(past, want) {
 			t.Errorf("nothing says %q:\n%s", want, past)
 		}
 	}
-	if current := textAt(end); strings.Contains(current, "count until") {
+	if current := textAt(end); strings.Contains(current, "are counted up to") {
 		t.Errorf("a report until now has two ends:\n%s", current)
 	}
 }
@@ -84,7 +84,7 @@ func TestWorkLogExplainsDifferingOverrunTotals(t *testing.T) {
 	log.Items = []report.CompletedWork{{Overrun: 2 * 3600, Zone: calendar.Vietnam.Zone()}}
 
 	text := workLogText(log, i18n.EN)
-	if !strings.Contains(text, "2 h is the excess of the steps below") || !strings.Contains(text, "5 h is the overview's") {
+	if !strings.Contains(text, "2 h is the overrun of the steps below") || !strings.Contains(text, "5 h is the overview's") {
 		t.Errorf("the totals are not explained:\n%s", text)
 	}
 

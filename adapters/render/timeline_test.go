@@ -160,7 +160,7 @@ func TestTimelineFactsDescribeDrawingInText(t *testing.T) {
 	want := []string{
 		"Một cửa accounts for 4 h",
 		"Tổ Hạ tầng accounts for 28 h",
-		"Tổ Kinh tế accounts for 44 h: 28 h over",
+		"Tổ Kinh tế accounts for 44 h: 28 h of overrun",
 		"Passed back and forth: 2 returns, from 12:00 Thursday 3 Dec to 17:00 Friday 11 Dec",
 		"Result due 17:00 10 Dec",
 		"Một cửa: Tiếp nhận, 4 h, from 08:00 Tuesday 1 Dec to 12:00 Tuesday 1 Dec",

@@ -41,18 +41,18 @@ func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 
 func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 	if rejection := hook.Rejection; rejection != nil {
-		p.Line("%s", p.Tr("%s has rejected events since %s, which are posted again only on request: %s",
+		p.Line("%s", p.Tr("the receiver of webhook %s has rejected events since %s; they are sent again only if you retry them: %s",
 			hook.ID, view.FormatTime(rejection.Since, hook.Zone), rejection.Error))
 	}
 
 	if hook.IsSuspended {
-		p.Line("%s", p.Tr("%s is suspended, because the person who added or changed it is no longer an administrator; change it to take it over, and make a new secret", hook.ID))
+		p.Line("%s", p.Tr("webhook %s is suspended, because the person who added or changed it is no longer an administrator; change the webhook to take it over, and create a new secret", hook.ID))
 	} else if failure := hook.Failure; failure != nil {
-		p.Line("%s", p.Tr("%s has a case parked since %s, to be tried again at %s; last time: %s",
+		p.Line("%s", p.Tr("webhook %s has been unable to deliver a case's events since %s; next attempt at %s; last error: %s",
 			hook.ID, view.FormatTime(failure.Since, hook.Zone), view.FormatTime(failure.NextTry, hook.Zone), failure.Error))
 	}
 
 	if hook.IsPartial {
-		p.Line("%s", p.Tr("%s is from before a merger and gets only some of the cases; add a new one for the whole district", hook.ID))
+		p.Line("%s", p.Tr("webhook %s was added before districts merged, and receives only some of the cases; add a new webhook for the whole district", hook.ID))
 	}
 }

@@ -23,7 +23,7 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 
 	p.writeWorkTotals(&log)
 
-	kinds := Table{{p.Tr("PROCEDURE"), p.Tr("WORK"), p.Tr("COUNT"), p.Tr("NO OWN EXCESS"), p.Tr("OWN EXCESS")}}
+	kinds := Table{{p.Tr("PROCEDURE"), p.Tr("WORK"), p.Tr("COUNT"), p.Tr("NO OWN OVERRUN"), p.Tr("OWN OVERRUN")}}
 	for _, kind := range log.Kinds {
 		over := countOver(kind.WorkTotals)
 		kinds.Row(kind.Title, kind.Did, FormatCount(kind.Count), FormatCount(kind.InTime), FormatCount(over))
@@ -47,8 +47,8 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	if median := log.UnitMedianSteps; median != nil { // an officer with no role in the period has no unit to compare with
 		p.Line("%s", p.Tr("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
 	}
-	p.Line("%s", p.Tr("Holds now: %d pending, %d overdue", log.Pending, log.ResultOverdue))
-	p.Line("%s", p.Tr("Cases sent back: %d; excess in the cases that count in the period: %s",
+	p.Line("%s", p.Tr("Currently assigned: %d pending, %d overdue", log.Pending, log.ResultOverdue))
+	p.Line("%s", p.Tr("Cases sent back: %d; overrun in the cases counted in this period: %s",
 		log.Returns, FormatOverrun(log.OverrunSeconds, p.Lang)))
 	p.Line("%s", p.Tr("A step that the officer did not finish is listed in the period in which they last held it."))
 }
@@ -63,11 +63,11 @@ func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 	ofSteps := FormatOverrun(int64(overrun/time.Second), p.Lang)
 	ofCases := FormatOverrun(log.OverrunSeconds, p.Lang)
 
-	p.Line("%s", p.Tr("Without an excess of their own %d, with one %d, without a limit %d; excess in all: %s",
+	p.Line("%s", p.Tr("Work items: %d without an overrun by this officer, %d with one, %d without a time limit; total overrun: %s",
 		log.InTime, countOver(log.WorkTotals), log.NoDue, ofSteps))
 	if ofSteps != ofCases {
-		p.Line("%s", p.Tr("%s is the excess of the steps below, which count when the officer last held them.", ofSteps))
-		p.Line("%s", p.Tr("%s is the overview's: a case counts whole when it first misses a due date, or else is settled.",
+		p.Line("%s", p.Tr("%s is the overrun of the steps below. Each step counts in the period in which the officer last held it.", ofSteps))
+		p.Line("%s", p.Tr("%s is the overview's figure. There, a whole case counts in the period in which it first became late, or otherwise was resolved.",
 			ofCases))
 	}
 }
@@ -79,7 +79,7 @@ func countOver(totals report.WorkTotals) int { return totals.Count - totals.InTi
 func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 	rows := Table{{
 		p.Tr("CASE"), p.Tr("WORK"), p.Tr("RECEIVED"), p.Tr("DUE"), p.Tr("DONE"),
-		p.Tr("work::HELD"), p.Tr("ALLOWED"), p.Tr("EXCESS"), "",
+		p.Tr("work::HELD"), p.Tr("BUDGET"), p.Tr("OVERRUN"), "",
 	}}
 	for _, work := range items {
 		did := work.Did
@@ -106,10 +106,10 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 func (p *Printer) workRemark(work *report.CompletedWork) string {
 	var remarks []string
 	if work.For != nil {
-		remarks = append(remarks, p.Tr("for ")+cmp.Or(work.ForName, *work.For))
+		remarks = append(remarks, p.Tr("on behalf of ")+cmp.Or(work.ForName, *work.For))
 	}
 	if work.Overrun == 0 && work.StepOverrun > 0 {
-		remarks = append(remarks, p.Tr("no excess of their own, but the step was %s over", p.hoursOrDash(&work.StepOverrun)))
+		remarks = append(remarks, p.Tr("no overrun by this officer, but the whole step overran by %s", p.hoursOrDash(&work.StepOverrun)))
 	}
 	return strings.Join(remarks, "; ")
 }

@@ -18,15 +18,13 @@ func benchCmd(app *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: app.Tr("Measure the engine's speed against the database's own limit"),
-		Long: app.Tr(`Measure the whole engine (guards, timers, hash chain) on SQLite and PostgreSQL, and compare it with
-the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.
-Each ratio is to the ceiling of the same round; the report gives the median, lowest and highest.
-
-Without --db, a temporary SQLite file and a temporary PostgreSQL server are used; PostgreSQL must be
-installed. With --db postgres://…, that database is measured, and must be empty.
-
-With --city, only motcua serve is measured, with 4 callers, unless you also give --districts
-or --callers. With --wards, it is measured with single requests.`),
+		Long: app.Tr("Measure the whole engine (guards, timers, hash chain) on SQLite and PostgreSQL, and compare it with\n" +
+			"the ceiling: the same rows written by one prepared statement, one commit each, over 16 connections.\n" +
+			"Each ratio is the engine's rate divided by the ceiling of the same round. The report gives the " +
+			"median,\nlowest and highest ratio.\n\nWithout --db, a temporary SQLite file and a temporary PostgreSQL " +
+			"server are used; PostgreSQL must be\ninstalled. With --db postgres://…, that database is measured, " +
+			"and must be empty.\n\nWith --city, only motcua serve is measured, with 4 callers, unless you also give " +
+			"--districts\nor --callers. With --wards, it is measured with single requests."),
 		Example: "  motcua-lab bench\n" +
 			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
 			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
@@ -82,31 +80,31 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Add(&b.storeList, "--store NAME,...", "Measure these stores: sqlite, postgres")
 	flags.Add(&b.districtList, "--districts N,...", "Spread the load over these numbers of districts")
 	flags.Add(&b.callerList, "--callers N,...", "Measure with these numbers of concurrent callers")
-	flags.Add(&b.Time, "--time DURATION", "Run each contender for this long in each round")
+	flags.Add(&b.Time, "--time DURATION", "Run each measurement for this long in each round")
 	flags.Range(&b.Rounds, 1, cli.Unlimited, "--rounds N", "Run N rounds")
 	// A caller spins until it finds a case that no other is moving, and 512 cases are twice the 256 callers that
 	// prepare the load.
-	flags.Range(&b.Cases, 512, cli.Unlimited, "--cases N", "Spread the moves over N cases")
-	flags.Range(&b.History, 0, cli.Unlimited, "--history N", "First write N journal entries of closed cases")
+	flags.Range(&b.Cases, 512, cli.Unlimited, "--cases N", "Spread the transitions over N cases")
+	flags.Range(&b.History, 0, cli.Unlimited, "--history N", "Before measuring, fill the database with N journal entries of closed cases")
 
 	flags.Add(&b.City, "--city N", "Measure motcua serve on a city of 120 districts with N past cases")
 	flags.Range(&b.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
-	flags.Add(&b.Program, "--program FILE", "With --city, --wards or --years, start this motcua program")
+	flags.Add(&b.Program, "--program FILE", "With --city, --wards or --years, run this motcua executable as the server")
 
 	// A district has 9,999 case numbers a day. At 20 entries a case, the upper bound takes 9,000 of them, and leaves
 	// enough for the 600 cases that the measurement of the seal adds.
-	flags.Range(&b.Audit, 400, 180_000, "--audit N", "Measure only the audit of a ward with N entries, and then its seal")
-	flags.Range(&b.Checkpointed, 0, cli.Unlimited, "--checkpointed N", "With --audit, lengthen the log to N entries before it is sealed")
-	flags.Add(&b.Subscriber, "--subscriber", "Measure only a subscription: what it costs the moves, and how soon its handler is called")
+	flags.Range(&b.Audit, 400, 180_000, "--audit N", "Measure only the time to audit a ward with N entries, and to make its checkpoint")
+	flags.Range(&b.Checkpointed, 0, cli.Unlimited, "--checkpointed N", "With --audit, lengthen the log to N entries before the checkpoint is made")
+	flags.Add(&b.Subscriber, "--subscriber", "Measure only how much a subscriber slows transitions, and how soon its handler is called")
 
 	flags.Add(&b.withTimers, "--timers", "Also measure timers")
 	flags.Range(&b.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
 	flags.Range(&b.Storm, 100, cli.Unlimited, "--storm N", "With --timers, make N cases fall due at the same instant")
 
 	// The last week is the one measured, and at least one before it must fill the city with open cases.
-	flags.Range(&b.Life, 2, 52, "--life N", "Measure only the whole life of a case in a sample city of N weeks, on PostgreSQL, and then its audit")
+	flags.Range(&b.Life, 2, 52, "--life N", "Measure only the cost of a case from opening to end, and of an audit, in a sample city of N weeks on PostgreSQL")
 	// The history ends in 2026, and must not reach back before 2020, when the calendar begins.
-	flags.Range(&b.Years, 1, 6, "--years N", "Measure only motcua serve on a ward with N years of history and with one quarter, on PostgreSQL, at 5,000 cases a year")
+	flags.Range(&b.Years, 1, 6, "--years N", "Only compare motcua serve on a ward with N years of history and a ward with three months (PostgreSQL, 5,000 cases a year)")
 }
 
 // resolve completes b.Options: it parses the lists, and applies the defaults that depend on other flags. given reports
@@ -151,7 +149,7 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 func (b *benchFlags) check() error {
 	isCityTooSmall := b.City != 0 && b.City < 120
 	if b.Time < 10*time.Millisecond || isCityTooSmall {
-		return cli.BadInput("--time must be at least 10ms, and --city 0 or at least 120")
+		return cli.BadInput("--time must be at least 10ms, and --city must be 0 or at least 120")
 	}
 
 	if b.startsServer() { // fail now, not after minutes of filling the database

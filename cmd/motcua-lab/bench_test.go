@@ -51,7 +51,7 @@ func TestBenchPrintsATable(t *testing.T) {
 func TestBenchMeasuresAuditsAndCheckpoints(t *testing.T) {
 	testenv.NeedFull(t)
 	status, out, errs := runIn(t, "--lang", "en", "bench", "--store", "sqlite", "--audit", "400", "--checkpointed", "9000", "--rounds", "1")
-	for _, want := range []string{"sqlite, audit of 100 entries: ", "sqlite, audit of 400 entries: ", "hourly seal of 9000 entries, with its proof: "} {
+	for _, want := range []string{"sqlite, audit of 100 entries: ", "sqlite, audit of 400 entries: ", "hourly checkpoint of 9000 entries, with its proof: "} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Fatalf("exit %d, and nothing says %q:\n%s%s", status, want, out, errs)
 		}

@@ -29,15 +29,13 @@ type simulate struct {
 func simulateCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "simulate",
-		Short: a.Tr("Simulate a city with planted delays and loops, and score what is found"),
-		Long: a.Tr(`Simulate a city as motcua demo does, and plant in some cases what the indicators look for: cases
-passed back and forth, left idle, or with their timers paused. As many other cases are controls, in
-which correct work looks similar: leave with a substitute, a lawful transfer, a real withdrawal.
-
-The simulation records what it planted. With --score, that record is compared with what the engine
-finds in the journals. The same seed gives the same result.
-
-The city runs in memory. To keep it, give an empty database with --db.`),
+		Short: a.Tr("Simulate a city with planted delays and loops, and score how well motcua detects them"),
+		Long: a.Tr("Simulate a city as motcua demo does, and plant the patterns that the indicators look for: cases that\n" +
+			"are passed back and forth, left idle, or have their timers paused. An equal number of cases are " +
+			"controls:\ncorrect work that looks similar, such as leave with a substitute, a lawful transfer or a " +
+			"real withdrawal.\n\nThe simulation records what it planted. With --score, that record is compared with " +
+			"what the engine\nfinds in the journals. The same seed gives the same result.\n\nThe city runs in " +
+			"memory. To keep it, give an empty database with --db."),
 		Example: "  motcua-lab simulate --score\n" +
 			"  motcua-lab simulate --score --runs 5 --only ping-pong\n" +
 			"  motcua-lab simulate --seed 7 --db city.db && motcua report findings --db city.db",
@@ -50,7 +48,7 @@ The city runs in memory. To keep it, give an empty database with --db.`),
 	flags.Range(&sim.weeks, 2, 52, "--weeks N", "Simulate N weeks")
 	flags.Range(&sim.daily, 1, 100, "--daily N", "Give each district N new cases a day on average")
 	flags.Range(&sim.rate, 0, 50, "--rate N", "Plant misconduct in N per cent of cases")
-	flags.Add(&sim.only, "--only INDICATOR", "Plant only what this indicator looks for")
+	flags.Add(&sim.only, "--only INDICATOR", "Plant only the pattern that this indicator detects")
 	flags.Add(&sim.score, "--score", "Compare what was planted with what was found")
 	flags.Range(&sim.runs, 1, 1000, "--runs N", "With --score, run N consecutive seeds and add up the results")
 	flags.Add(&sim.labelsFile, "--labels FILE", "Write what was planted to FILE as JSON lines")

@@ -23,7 +23,7 @@ import (
 
 // auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(app *app) *cobra.Command {
-	cmd := cli.Group("audit", app.Tr("Replay, seal, prove and export the journals"),
+	cmd := cli.Group("audit", app.Tr("Replay and export the journals, and make checkpoints and proofs"),
 		auditReplayCmd(app), auditCheckpointCmd(app), auditWitnessCmd(app),
 		auditProveCmd(app), auditVerifyCmd(app), auditExportCmd(app))
 
@@ -49,14 +49,12 @@ func auditReplayCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay",
 		Short: app.Tr("Replay all journals and report the first entry that does not match"),
-		Long: app.Tr(`Replay every journal and compare the result with the stored data. This shows that the database is
-consistent, but not that its history is the original one.
-
-To detect history that was rewritten, truncated or backdated, add --checkpoints. The command then also
-compares the database with the seals (signed checkpoints) that motcua audit witness has saved.
-
-The exit status is 1 if anything does not match, or an attachment is missing. It is 4 if a restore lost
-sealed entries and you have not accepted that restore with --accept.`),
+		Long: app.Tr("Replay every journal and compare the result with the stored data. This shows that the database is\n" +
+			"consistent, but not that its history is the original one.\n\nTo detect history that was rewritten, " +
+			"truncated or backdated, add --checkpoints. The command then also\ncompares the database with the " +
+			"signed checkpoints that motcua audit witness has saved.\n\nThe exit status is 1 if anything does not " +
+			"match, or an attachment is missing. It is 4 if a restore lost\ncheckpointed entries and you have not " +
+			"accepted that restore with --accept."),
 		Example: `  motcua audit replay
   motcua audit replay --case 0001
   motcua audit replay --db audit.db --checkpoints checkpoints`,
@@ -65,13 +63,13 @@ sealed entries and you have not accepted that restore with --accept.`),
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&replay.showsDetails, "--details", "List every district, and everything that is to be explained")
-	flags.Add((*string)(&replay.period), "--period PERIOD", "Count first promises and findings for the cases received in this period, such as 2026-03 or 2026-Q1")
-	flags.Add(&replay.checkpointFolder, "--checkpoints FOLDER", "Compare the database with the seals in this folder")
-	flags.Add(&replay.until, "--until TIME", "Ignore seals received after this time, such as those that are newer than the copy")
-	flags.Add(&replay.accepted, "--accept CODE", "Accept the restore with this code, although it has lost sealed entries")
+	flags.Add(&replay.showsDetails, "--details", "List every district, and every item that needs an explanation")
+	flags.Add((*string)(&replay.period), "--period PERIOD", "Count kept original due dates and findings for the cases received in this period, such as 2026-03 or 2026-Q1")
+	flags.Add(&replay.checkpointFolder, "--checkpoints FOLDER", "Compare the database with the checkpoints in this folder")
+	flags.Add(&replay.until, "--until TIME", "Ignore checkpoints received after this time, such as those that are newer than the audited backup")
+	flags.Add(&replay.accepted, "--accept CODE", "Accept the database restore with this code, although it lost checkpointed entries")
 	flags.Add(&replay.calendar, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
-	flags.Add(&replay.ref, "--case CASE", "Replay only this case; to compare one case with a seal, use audit prove")
+	flags.Add(&replay.ref, "--case CASE", "Replay only this case; to compare one case with a checkpoint, use audit prove")
 	return cmd
 }
 
@@ -84,7 +82,7 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 		return r.replayAll(cmd.Context())
 	}
 	if r.checkpointFolder != "" || r.until != "" || len(r.accepted) > 0 {
-		return cli.BadInput("--case cannot be used with seals; to compare one case with them, use motcua audit prove CASE --checkpoints FOLDER")
+		return cli.BadInput("--case cannot be used with checkpoints; to compare one case with them, use motcua audit prove CASE --checkpoints FOLDER")
 	}
 
 	replayOne := r.query(new(""), func(ctx context.Context, s *session, _ []string) error {
@@ -153,11 +151,11 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 
 	// Any other discrepancy may have stopped the audit before it listed all losses, so a code may only seem unknown.
 	if len(unknownCodes) > 0 && (isConsistent || result.IsLost()) {
-		fmt.Fprint(r.Err, r.Tr("No restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
+		fmt.Fprint(r.Err, r.Tr("No database restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
 	}
 	// Without this notice, an auditor who gave --seals would take the pass for a check against them.
 	if hasCheckpoints && isConsistent && result.Checkpoints == nil {
-		fmt.Fprintln(r.Err, r.Tr("None of the seals was of use: they were received after --until, or a restore has broken them."))
+		fmt.Fprintln(r.Err, r.Tr("No checkpoint could be checked: they were received after --until, or a database restore invalidated them."))
 	}
 
 	var shown any = render.AuditSummary{Audit: result, DetailsOption: "--details"}
@@ -218,7 +216,7 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 		return nil, cli.ReadError(dir, err)
 	}
 	if len(districts) == 0 {
-		return nil, cli.BadInput("%q has no seals; name the folder that motcua audit witness writes to", dir)
+		return nil, cli.BadInput("%q has no checkpoints; name the folder that motcua audit witness writes to", dir)
 	}
 	return archive, nil
 }

@@ -16,12 +16,11 @@ func auditCheckpointCmd(app *app) *cobra.Command {
 	var district string
 	cmd := &cobra.Command{
 		Use:   "checkpoint",
-		Short: app.Tr("Print a seal (signed checkpoint) for a witness to keep"),
-		Long: app.Tr(`Print a seal: a signed checkpoint of a district's whole log and configuration history. A seal is a few
-lines long and contains no personal data.
-
-Send the seal to the witness before work continues. Entries that are recorded after the seal is made,
-but before the witness receives it, will look backdated.`),
+		Short: app.Tr("Print a signed checkpoint for a witness to keep"),
+		Long: app.Tr("Print a checkpoint: a signed hash of a district's whole log and its configuration log. A checkpoint " +
+			"is\na few lines long and contains no personal data.\n\nSend the checkpoint to the witness before work " +
+			"continues. Entries that are recorded after the checkpoint\nis made, but before the witness receives " +
+			"it, will look backdated."),
 		Example: "  motcua audit checkpoint\n  motcua audit checkpoint --district phuong-hoan-kiem > today.txt",
 		Args:    cobra.NoArgs,
 		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {
@@ -32,7 +31,7 @@ but before the witness receives it, will look backdated.`),
 		}),
 	}
 
-	app.Flags(cmd).Add(&district, "--district DISTRICT", "Seal only this district (default: all)")
+	app.Flags(cmd).Add(&district, "--district DISTRICT", "Print the checkpoint of only this district (default: all)")
 	return cmd
 }
 

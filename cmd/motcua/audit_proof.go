@@ -20,11 +20,10 @@ func auditProveCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prove CASE",
 		Short: app.Tr("Write a proof of one case that a court can check"),
-		Long: app.Tr(`Write a proof of one case, which a court can check with motcua audit verify. The proof contains the
-case's journal, a seal that covers the journal, the procedure and the calendar. It contains nothing
-about other cases, and only the personal values that you name with --value.
-
-With --checkpoints, the proof uses the earliest saved seal that covers the whole case.`),
+		Long: app.Tr("Write a proof of one case, which a court can check with motcua audit verify. The proof contains the\n" +
+			"case's journal, a checkpoint that covers the journal, the procedure and the calendar. It contains " +
+			"nothing\nabout other cases, and only the personal values that you name with --value.\n\nWith " +
+			"--checkpoints, the proof uses the earliest saved checkpoint that covers the whole case."),
 		Example: "  motcua audit prove 0001 --checkpoints checkpoints\n  motcua audit prove 0001 --value applicant --value reason --out proof.json",
 		Args:    cobra.ExactArgs(1),
 		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) (err error) {
@@ -54,8 +53,8 @@ With --checkpoints, the proof uses the earliest saved seal that covers the whole
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&folder, "--checkpoints FOLDER", "Use a seal in this folder (default: the district's seal as it is now)")
-	flags.Add(&options.Values, "--value NAME", "Disclose this personal value: a field, a document, reason or applicant")
+	flags.Add(&folder, "--checkpoints FOLDER", "Use a checkpoint in this folder (default: the district's current checkpoint)")
+	flags.Add(&options.Values, "--value NAME", `Include this personal value in the proof: the name of a field or a document, "reason" or "applicant"`)
 	flags.Add(&out, "--out FILE", "Write to this file, or - for standard output (default: NUMBER.proof.json)")
 	return cmd
 }
@@ -81,7 +80,7 @@ func auditVerifyCmd(app *app) *cobra.Command {
 		RunE:    func(_ *cobra.Command, args []string) error { return app.verifyProof(args[0], folder) },
 	}
 
-	app.Flags(cmd).Add(&folder, "--checkpoints FOLDER", "Require the proof's seal to be in this folder")
+	app.Flags(cmd).Add(&folder, "--checkpoints FOLDER", "Require the proof's checkpoint to be in this folder")
 	return cmd
 }
 

@@ -41,16 +41,14 @@ func auditWitnessCmd(app *app) *cobra.Command {
 	witness := &witness{app: app, every: time.Hour}
 	cmd := &cobra.Command{
 		Use:   "witness [FILE...]",
-		Short: app.Tr("Collect seals every hour, and check each against the previous seal"),
-		Long: app.Tr(`Collect seals (signed checkpoints), so that a later audit can detect rewritten history. Run this command
-on a machine of an independent office, such as the inspectorate.
-
-The witness fetches seals from a server (--from), reads FILEs that motcua audit checkpoint printed (- is
-standard input), or otherwise reads --db. It saves each seal in a file named after the time of receipt
-on this machine's clock. Use a separate folder for each database.
-
-If a seal contradicts an earlier seal, the witness reports it at once and saves it too. The exit status
-is then 1. It is 3 if a seal could not be fetched.`),
+		Short: app.Tr("Collect checkpoints every hour, and check each against the previous checkpoint"),
+		Long: app.Tr("Collect signed checkpoints, so that a later audit can detect rewritten history. Run this command on " +
+			"a\nmachine of an independent office, such as the inspectorate.\n\nThe witness fetches checkpoints from " +
+			"a server (--from), reads FILEs that motcua audit checkpoint printed\n(- is standard input), or " +
+			"otherwise reads --db. It saves each checkpoint in a file named after the time\nof receipt on this " +
+			"machine's clock. Use a separate folder for each database.\n\nIf a checkpoint contradicts an earlier " +
+			"checkpoint, the witness reports it at once and saves it too. The\nexit status is then 1. It is 3 if a " +
+			"checkpoint could not be fetched."),
 		Example: `  motcua audit witness --checkpoints checkpoints --from https://motcua.example.vn
   motcua audit witness --checkpoints checkpoints --once --db motcua.db
   motcua audit witness --checkpoints checkpoints today.txt`,
@@ -58,10 +56,10 @@ is then 1. It is 3 if a seal could not be fetched.`),
 	}
 
 	flags := app.Flags(cmd)
-	flags.Require(&witness.folder, "--checkpoints FOLDER", "Keep the seals in this folder")
-	flags.Add(&witness.from, "--from URL", "Fetch seals from the server at this URL; no sign-in is needed")
-	flags.Add(&witness.once, "--once", "Fetch seals once, then exit")
-	flags.Add(&witness.every, "--every DURATION", "Wait this long between rounds")
+	flags.Require(&witness.folder, "--checkpoints FOLDER", "Keep the checkpoints in this folder")
+	flags.Add(&witness.from, "--from URL", "Fetch checkpoints from the server at this URL; no sign-in is needed")
+	flags.Add(&witness.once, "--once", "Fetch checkpoints once, then exit")
+	flags.Add(&witness.every, "--every DURATION", "Wait this long before fetching checkpoints again")
 	return cmd
 }
 
@@ -178,7 +176,7 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 				continue
 			}
 			w.isContradicted = true
-			err = i18n.NewError("the district has seals, but is no longer there")
+			err = i18n.NewError("checkpoints of this district were saved earlier, but the server or database no longer has the district")
 		}
 		if err != nil {
 			doc = checkpoint.Witnessed{
@@ -213,7 +211,7 @@ func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.C
 	// The source is not trusted. The archive stores a seal under the district that the seal names, so a seal of another
 	// district would leave this one unchecked.
 	if current.District != district {
-		return checkpoint.Witnessed{}, i18n.NewError("the answer is a seal of %s", current.District)
+		return checkpoint.Witnessed{}, i18n.NewError("received a checkpoint of the wrong district, %s", current.District)
 	}
 
 	proofs := &checkpoint.Consistency{Log: sent.Proof, ConfigLog: sent.ConfigLogProof}
@@ -295,7 +293,7 @@ const checkpointTimeout = time.Minute
 
 func (s checkpointServer) Logs(ctx context.Context) (doc audit.CheckpointedLogs, err error) {
 	if err = s.get(ctx, &doc, nil, "checkpoints"); err != nil {
-		err = cli.Failed(err, "cannot take seals from %s", s.url.Redacted())
+		err = cli.Failed(err, "cannot fetch checkpoints from %s", s.url.Redacted())
 	}
 	return doc, err
 }

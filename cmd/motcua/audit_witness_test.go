@@ -16,12 +16,12 @@ func TestAuditWitnessDetectsChangedServerHistory(t *testing.T) {
 		return db, startServer(t, "--db", db)["url"]
 	}
 	db, address := serve()
-	wantOutput(t, 0, "thanh-pho: 0 entries, the first seal", "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
+	wantOutput(t, 0, "thanh-pho: 0 entries, the first checkpoint", "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
 	wantOutput(t, 0, "", "district", "load", "xa-dong-anh", "--db", db)
-	wantOutput(t, 0, "thanh-pho: 0 entries, extends the seal of", "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
+	wantOutput(t, 0, "thanh-pho: 0 entries, extends the checkpoint of", "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
 
 	_, address = serve()
-	for _, want := range []string{"thanh-pho: CONTRADICTS", "xa-dong-anh: NO SEAL: the district has seals, but is no longer there"} {
+	for _, want := range []string{"thanh-pho: CONTRADICTS", "xa-dong-anh: NO CHECKPOINT: checkpoints of this district were saved earlier, but the server or database no longer has the district"} {
 		wantOutput(t, 1, want, "audit", "witness", "--checkpoints", checkpoints, "--once", "--from", address)
 	}
 }

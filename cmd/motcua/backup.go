@@ -23,22 +23,16 @@ func backupCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
 		Short: app.Tr("Back up the database, or one district, to a file"),
-		Long: app.Tr(`Back up a SQLite or PostgreSQL database to a SQLite file while the database stays in use. The copy is
-verified before it is renamed to FILE, so FILE is never incomplete. It replaces an earlier backup of
-the same name, except that an audit copy never replaces a full backup.
-
-Attachments are copied to the folder motcua-attachments next to FILE. Backups in the same place share
-the folder, so each attachment is copied once.
-
-Restore a backup with motcua restore FILE. You can also query it directly, for example with
-motcua case list --db FILE. It answers as of the time when it was made.
-
-To move a district to another database, back it up with --district and --leave, then run
-motcua restore FILE --district DISTRICT on the new database. --leave makes the district read-only here,
-so that it is never changed in two places.
-
---for-audit omits personal values, attachments and secrets. Check such a copy with
-motcua audit replay --db FILE.`),
+		Long: app.Tr("Back up a SQLite or PostgreSQL database to a SQLite file while the database stays in use. The copy " +
+			"is\nverified before it is renamed to FILE, so FILE is never incomplete. It replaces an earlier backup " +
+			"of\nthe same name, except that an audit copy never replaces a full backup.\n\nAttachments are copied to " +
+			"the folder motcua-attachments next to FILE. Backups in the same place share\nthe folder, so each " +
+			"attachment is copied once.\n\nRestore a backup with motcua restore FILE. You can also query it " +
+			"directly, for example with\nmotcua case list --db FILE. It shows the data as it was when the backup " +
+			"was made.\n\nTo relocate a district to another database, back it up with --district and --leave, then " +
+			"run\nmotcua restore FILE --district DISTRICT on the new database. --leave makes the district " +
+			"read-only here,\nso that it is never changed in two places.\n\n--for-audit omits personal values, " +
+			"attachments and secrets. Check such a copy with\nmotcua audit replay --db FILE."),
 		Example: "  motcua backup motcua-2026-12-24.db\n  motcua backup audit.db --for-audit\n  motcua audit replay --db audit.db\n" +
 			"  motcua backup move/ward.db --district phuong-hoan-kiem --leave",
 		Args: cobra.ExactArgs(1),
@@ -49,7 +43,7 @@ motcua audit replay --db FILE.`),
 
 	flags := app.Flags(cmd)
 	flags.Add(&options.District, "--district DISTRICT", "Back up only this district")
-	flags.Add(&options.Leave, "--leave", "Make the district read-only here, so that it can move to another database")
+	flags.Add(&options.Leave, "--leave", "Make the district read-only in this database, so that it can be relocated to another")
 	flags.Add(&options.ForAudit, "--for-audit", "Omit personal values, attachments and secrets")
 	return cmd
 }
@@ -81,7 +75,7 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 	case options.Leave:
 		defer s.advise("The district is now read-only here. Run motcua restore --district on its new database.")
 	case options.District != "" && !doc.ForAudit:
-		defer s.advise("The district is still active here. To move it, add --leave.")
+		defer s.advise("The district is still active in this database. To relocate it, add --leave.")
 	}
 	return s.app.Print(doc)
 }

@@ -346,7 +346,7 @@ func TestCalendarShowPrintsWorkingDaysAndHolidaysOfYear(t *testing.T) {
 	for _, want := range []string{
 		"2026: 249 working days\n", "January (21 days)", " 12  13  14  15  16  17  18  ", "  5   6   7   8   9  10+ 11",
 		"* Mon 16 Feb - Fri 20 Feb  Lunar New Year (9441/TB-BNV)\n", "* Tue 24 Nov               Vietnam Culture Day (28/2026/QH16)\n",
-		"+ Sat 22 Aug  makes up for Mon 31 Aug (3383/BNV-CVL)\n", "Hours mon-fri: 08:00-12:00, 13:00-17:00\n",
+		"+ Sat 22 Aug  make-up working day for Mon 31 Aug (3383/BNV-CVL)\n", "Hours mon-fri: 08:00-12:00, 13:00-17:00\n",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the page lacks %q:\n%s", want, out)

@@ -16,7 +16,7 @@ func caseEraseCmd(app *app) *cobra.Command {
 	flags := newCommandFlags(engine.Erase)
 	cmd := &cobra.Command{
 		Use:     "erase CASE FIELD --reason TEXT",
-		Short:   app.Tr("Erase a personal value: a field, \"applicant\", or \"reason\" for all reasons and notes"),
+		Short:   app.Tr(`Erase a personal value from a case: a field, "applicant", or "reason" for all reasons and notes`),
 		Example: `  motcua case erase 0001 requester --as minh --reason ` + app.Tr("\"At the applicant's request\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
@@ -36,12 +36,11 @@ func caseAnswerCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "answer CASE [FINDING] --text TEXT",
 		Short: app.Tr("Answer a finding with an explanation"),
-		Long: app.Tr(`Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and so
-can the head of a unit that it concerns. One answer covers all findings of the case that concern that
-person, and appears wherever those findings are shown.
-
-Give FINDING only to add to an earlier answer. It is the finding's title, its indicator, or the number
-of a journal entry that it cites. motcua case show lists the findings.`),
+		Long: app.Tr("Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and " +
+			"so\ncan the head of a unit that it concerns. One explanation covers all findings of the case that " +
+			"concern that\nperson, and appears wherever those findings are shown.\n\nGive FINDING only to add to an " +
+			"earlier explanation. FINDING is the finding's title, its indicator, or the\nnumber of a journal entry " +
+			"that it cites. motcua case show lists the findings."),
 		Example: `  motcua case answer 0001 --as minh --text ` + app.Tr("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {

@@ -23,7 +23,7 @@ func caseCorrectCmd(app *app) *cobra.Command {
 			` --reason ` + app.Tr("\"The name was mistyped\"") + `
   motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason ` + app.Tr("\"The wrong file\"") + `
   motcua case correct 0001 --as diep --extension legal="2 working days" --reason ` + app.Tr("\"Two days were meant\"") + `
-  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + app.Tr("\"Taken on paper in a power cut\""),
+  motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason ` + app.Tr(`"Received on paper in a power cut"`),
 	})
 
 	flags.addValues(app, cmd)
@@ -52,7 +52,7 @@ func caseConfirmCmd(app *app) *cobra.Command {
 	flags := newCorrectionFlags(engine.Confirm)
 	cmd := flags.verb(app, &cobra.Command{
 		Use:   "confirm CASE [--decline]",
-		Short: app.Tr("Confirm or decline a pending correction, as a head"),
+		Short: app.Tr("As the head of a unit, confirm or decline a requested correction"),
 		Example: `  motcua case confirm 0002 --as minh
   motcua case confirm 0002 --as minh --decline --reason ` + app.Tr("\"These are two cases\""),
 	})

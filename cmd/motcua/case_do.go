@@ -21,16 +21,16 @@ func caseDoCmd(app *app) *cobra.Command {
 	flags := newCommandFlags("")
 	cmd := &cobra.Command{
 		Use:   "do CASE... EVENT",
-		Short: app.Tr("Make a move, or send a built-in event such as claim, release, forward, assign or note"),
-		Long: app.Tr(`Make a move that the procedure defines, or send a built-in event such as claim, release, forward, assign,
-note, resume or take_back. motcua case options lists the possible events and what each event needs.
-
-CASE is a case number, the end of a case number, a key or an id. In a request for a supplement, name the
-missing documents with --set lacks=a,b.`) + "\n\n" +
-			app.Tr(`Several cases of one district each get their own command, in the given order. They share --reason,
---officer, --unit and --for, and take no values, documents or --if-match. If a case is unknown or is named
-twice, nothing is sent. A refusal stops no other case, but the exit status is then 1. With --id, it is
-safe to run the same command again after an interruption.`),
+		Short: app.Tr("Make a transition, or send a built-in event such as claim, release, forward, assign or note"),
+		Long: app.Tr("Make a transition that the procedure defines, or send a built-in event such as claim, release, "+
+			"forward,\nassign, note, resume or take_back. motcua case options lists the possible events and what "+
+			"each needs.\n\nCASE is a case number, the end of a case number, a key or an id. In a request for a "+
+			"supplement, name the\nmissing documents with --set lacks=a,b.") + "\n\n" +
+			app.Tr("If you name several cases of one district, each case gets its own command, in the given order. The\n"+
+				"commands share --reason, --officer, --unit and --for, and cannot have values, documents or "+
+				"--if-match.\nIf a case is unknown or is named twice, nothing is sent. If one command is refused, the "+
+				"others are still\nsent, and the exit status is 1. With --id, it is safe to run the same command again "+
+				"after an interruption."),
 		Example: `  motcua case do 0001 accept --as diep
   motcua case do 0001 claim --as nga
   motcua case do 0001 forward --as nga --unit do-thi --reason ` + app.Tr("\"A matter of planning\"") + `
@@ -54,7 +54,7 @@ safe to run the same command again after an interruption.`),
 	flags.addReason(app, cmd)
 	flags.addForAnyEvent(app, cmd)
 	app.Flags(cmd).Add(flags.setter(engine.KeyStated), "--received TIME",
-		"Record that the applicant brought what was requested at this earlier time")
+		"Record that the applicant supplied the requested documents at this earlier time")
 	return cmd
 }
 

@@ -25,12 +25,11 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "migrate PROCEDURE --from VERSION --to VERSION --reason TEXT",
 		Short: app.Tr("Migrate open cases from a faulty version of a procedure"),
-		Long: app.Tr(`Migrate open cases from a faulty version of a procedure to the version in force in their district.
-Without --apply, the command only lists the cases.
-
-Each case keeps its step and its holder. Running time limits are recalculated from their start, but an
-overdue case stays overdue. A case that does not fit the new version is listed with the reason, and
-keeps its version. It is safe to run the command again, including after an interruption.`),
+		Long: app.Tr("Migrate open cases from a faulty version of a procedure to the version in force in their district.\n" +
+			"Without --apply, the command only lists the cases.\n\nEach case keeps its step and its assignee. " +
+			"Running time limits are recalculated from their start, but an\noverdue case stays overdue. A case " +
+			"that does not fit the new version is listed with the reason, and\nkeeps its version. It is safe to " +
+			"run the command again, including after an interruption."),
 		Example: "  motcua case migrate tree-felling --from 1 --to 2 --apply --reason " + app.Tr("\"the limit was mistyped\""),
 		Args:    cobra.ExactArgs(1),
 		RunE: withSession(open, func(ctx context.Context, s *session, args []string) (err error) {
@@ -52,10 +51,10 @@ keeps its version. It is safe to run the command again, including after an inter
 	flags.Require(&from, "--from VERSION", "Migrate the open cases of this version")
 	flags.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
 	flags.Require(&migration.Reason, "--reason TEXT", "Record this reason in each case")
-	flags.Add(&migration.States, "--state OLD=NEW", "Map a state to its new name; an empty NEW waives a step that a case has not reached")
+	flags.Add(&migration.States, "--state OLD=NEW", "Map the state OLD to the state NEW of the new version; an empty NEW waives a step that a case has not reached")
 	flags.Add(&apply, "--apply", "Record the migration; without this flag, nothing changes")
 	flags.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
-	flags.Add(&migration.By, "--as OFFICER", "Record this administrator as the author, written like tinh:lan if there are several districts (default: the operator)")
+	flags.Add(&migration.By, "--as OFFICER", "Record this administrator as the author; with several districts, write DISTRICT:ID, such as tinh:lan (default: the operator)")
 	flags.Add(&at, "--at TIME", "With --apply, migrate at this time (virtual clock only)")
 	return cmd
 }

@@ -17,7 +17,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 
 	cmd := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",
-		Short: app.Tr("Show the possible moves, what each move needs, and why others are refused"),
+		Short: app.Tr("Show a case's possible transitions, what each needs, and why the others would be refused"),
 		Example: `  motcua case options 0001 --as minh
   motcua case options --open birth-registration --as diep`,
 		Args: func(cmd *cobra.Command, args []string) error {

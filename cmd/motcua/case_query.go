@@ -18,7 +18,7 @@ func caseShowCmd(app *app) *cobra.Command {
 	var person string
 	cmd := &cobra.Command{
 		Use:   "show CASE",
-		Short: app.Tr("Show a case: its holder, duty, deadline, next moves and history"),
+		Short: app.Tr("Show a case: its assignee, duty, deadline, next transitions and history"),
 		Example: `  motcua case show 0001
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
@@ -126,7 +126,7 @@ type caseQuery struct {
 func (q *caseQuery) add(app *app, cmd *cobra.Command) {
 	flags := app.Flags(cmd)
 	addAsOfFlag(flags, &q.at)
-	flags.Range(&q.entry, 1, cli.Unlimited, "--entry N", "Answer as of entry N of the case's journal")
+	flags.Range(&q.entry, 1, cli.Unlimited, "--entry N", "Show the case as it was just after entry N of its journal")
 	flags.Add(&q.district, "--district DISTRICT", "Look for the case in this district")
 	cmd.MarkFlagsMutuallyExclusive("at", "entry")
 }

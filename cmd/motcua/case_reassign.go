@@ -45,7 +45,7 @@ safe to run the command again.`),
 
 	flags := app.Flags(cmd)
 	flags.Require(&reassignment.Actor, "--as OFFICER", "Act as this head of unit")
-	flags.Require(&reassignment.From, "--from OFFICER", "Take the cases of this officer")
+	flags.Require(&reassignment.From, "--from OFFICER", "Reassign the cases that this officer holds")
 	flags.Require(&reassignment.To, "--to OFFICER", "Assign the cases to this officer")
 	flags.Add(&reassignment.DryRun, "--dry-run", "Show which cases would be reassigned, without changing them")
 	addDistrictFlag(flags, &district)

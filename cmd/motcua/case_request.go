@@ -15,14 +15,13 @@ func caseRequestCmd(app *app) *cobra.Command {
 	flags := &requestFlags{commandFlags: newCommandFlags(engine.AskRequest)}
 	cmd := &cobra.Command{
 		Use:   "request CASE NAME --reason TEXT",
-		Short: app.Tr("Ask another office, give it more time, or recall the request"),
-		Long: app.Tr(`Ask for the request NAME of the procedure, whatever its condition says. It replaces the current one.
-With --due, extend that request while it is open. The time limits of the case do not move.
-
-If NAME is a UNIT or a DISTRICT:UNIT, that office is asked for its opinion. It reads your reason and all documents
-and values, and has five working days, or until a later --due.
-
-You must hold the case, or be a head above its holder. Only a head can recall a step from another office.`),
+		Short: app.Tr("Send a request to another office, extend the request, or recall it"),
+		Long: app.Tr("Send the request NAME that the procedure defines, even if its condition is not met. The new request\n" +
+			"replaces the current request of that name. With --due, extend the open request instead. The time " +
+			"limits\nof the case itself do not change.\n\nIf NAME is a UNIT or a DISTRICT:UNIT, that office is asked " +
+			"for its opinion. The office can read your reason\nand all documents and values. It has five working " +
+			"days to answer, or until --due if that is later.\n\nYou must be the case's assignee, or a head above " +
+			"the assignee. Only a head can recall a step from another\noffice."),
 		Example: `  motcua case request 0001 fire --as binh --due 2026-03-16 --reason ` + app.Tr("\"They need a week more\"") + `
   motcua case request 0001 fire --as binh --recall --reason ` + app.Tr("\"Asked by mistake\""),
 		Args: cobra.ExactArgs(2),
@@ -32,9 +31,9 @@ You must hold the case, or be a head above its holder. Only a head can recall a 
 	flags.addForCase(app, cmd)
 	flags.addReason(app, cmd)
 	add := app.Flags(cmd)
-	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or ask a unit to answer by then")
-	add.Add(flags.setter(engine.KeyUnit), "--unit UNIT", "Ask this unit, if the procedure's role has several")
-	add.Add(&flags.recalls, "--recall", "Recall a request that the case does not require")
+	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or set the due date of a new request for a unit's opinion")
+	add.Add(flags.setter(engine.KeyUnit), "--unit UNIT", "Send the request to this unit, if its role is bound to several units")
+	add.Add(&flags.recalls, "--recall", "Recall the request, if it is optional for the case")
 	// Each of these belongs to another action: extending or asking for advice, making a declared request, or recalling.
 	cmd.MarkFlagsMutuallyExclusive("due", "unit", "recall")
 	return cmd

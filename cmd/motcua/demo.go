@@ -30,16 +30,14 @@ func demoCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: app.Tr("Simulate a few weeks of work in a small city"),
-		Long: app.Tr(`Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The
-summary begins with one case that was passed round: who holds it, and where the time was lost. The
-figures of each district follow. The same seed gives the same output. All names are invented.
-
-The city runs in memory. To keep it, name a new file or an empty PostgreSQL database with --db; this
-command ignores MOTCUA_DB. The city's files then go to the attachments of that database.
-
-There are three sample wards and five small communes, which motcua report overview compares. Further
-districts are copies of the wards. If you ask for fewer than three, the remaining wards only answer
-requests from the others.`),
+		Long: app.Tr("Simulate a few weeks of work in a small city, using the built-in procedures and a virtual clock. The\n" +
+			"summary begins with one case that was passed between units: who holds it, and where the time was " +
+			"lost.\nThe figures of each district follow. The same seed gives the same output. All names are " +
+			"invented.\n\nThe city runs in memory. To keep it, name a new file or an empty PostgreSQL database with " +
+			"--db; this\ncommand ignores MOTCUA_DB. The documents of the cases are then stored as that database's " +
+			"attachments.\n\nThere are three sample wards and five small communes, which motcua report overview " +
+			"compares. Further\ndistricts are copies of the wards. If you ask for fewer than three, the remaining " +
+			"wards only answer\nrequests from the others."),
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
 		Args:    cobra.NoArgs,
 		RunE:    cli.Interruptible(demo.run),

@@ -81,7 +81,7 @@ func TestDemoBeginsWithBuckPassingCaseOnAnyDate(t *testing.T) {
 	if !strings.HasPrefix(out, "Trần Thị Mai’s application was sent back 3 times and is overdue.\n") || strings.Count(out, "\n") > 30 {
 		t.Errorf("want the story first, and at most 30 lines:\n%s%s", out, errs)
 	}
-	for _, want := range []string{"Who holds it now: Trần Văn Sang", "Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)"} {
+	for _, want := range []string{"Current assignee: Trần Văn Sang", "Where the time was lost: Lê Mạnh Cường (Leaders of the Committee)"} {
 		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 			t.Errorf("nothing says %q:\n%s", want, out)
 		}
@@ -132,7 +132,7 @@ func TestDemoSummaryMatchesServedOverview(t *testing.T) {
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
 func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
-	for _, want := range []string{"A sample city: 2 districts", "1 exception;", "Who holds it now:", "Overdue now", "Step late"} {
+	for _, want := range []string{"A sample city: 2 districts", "1 exception;", "Current assignee:", "Overdue now", "Step late"} {
 		if status != 0 || !strings.Contains(out, want) {
 			t.Errorf("exit %d; nothing says %q", status, want)
 		}

@@ -48,7 +48,7 @@ func districtHistoryCmd(app *app) *cobra.Command {
 	var at string
 	cmd := &cobra.Command{
 		Use:   "history DISTRICT",
-		Short: app.Tr("Show a district's configuration history: who changed what, and when"),
+		Short: app.Tr("Show a district's configuration log: who changed what, and when"),
 		Args:  cobra.ExactArgs(1),
 		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
 			if err := s.within(ctx, &names[0]); err != nil {

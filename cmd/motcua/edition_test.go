@@ -123,7 +123,7 @@ func TestDataOfIncompatibleReleaseIsNeverOverwritten(t *testing.T) {
 		"audit prove 0001 --out old/backups/motcua-2026-12-01.db": "is a database or a backup",
 		"audit prove 0001 --out motcua.db":                        "is a database or a backup",
 		"audit export --out old/proof.json":                       "is a proof from another release",
-		"audit export --out old/ward.seal":                        "is a seal",
+		"audit export --out old/ward.seal":                        "is a checkpoint",
 		"audit prove 0001 --out old/proof.json":                   "is a proof from another release",
 		"district load phuong-hoan-kiem --db old/new.db":          "put the new database in another folder",
 	} {

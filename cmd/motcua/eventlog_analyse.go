@@ -28,16 +28,14 @@ func logAnalyseCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "analyse FILE",
 		Short: app.Tr("Measure loops and waiting times in an event log"),
-		Long: app.Tr(`Measure how the cases in another system's event log move between units, and how long they wait. FILE is
-XES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.
-
-Events are sorted by time. Ties keep their order in the file, or are reversed if the file lists the newest
-event first. Consecutive events of one unit form a visit. A handover is a move to another unit, a return
-is a visit to a unit that held the case before, and ping-pong is the pattern A-B-A. These patterns do not
-prove misconduct, because the procedure may require them.
-
-Without --unit, units are read from org:group if the log has that attribute. --findings runs motcua's own
-detectors (ping-pong and idle), and writes each finding with the events that prove it.`),
+		Long: app.Tr("Measure how the cases in another system's event log move between units, and how long they wait. FILE " +
+			"is\nXES, CSV or OCEL 2.0 (JSON), optionally compressed with gzip; - is standard input.\n\nEvents are " +
+			"sorted by time. Ties keep their order in the file, or are reversed if the file lists the newest\n" +
+			"event first. Consecutive events of one unit form a visit. A handover is a change of unit, a return\n" +
+			"is a visit to a unit that held the case before, and ping-pong is the pattern A-B-A. These patterns " +
+			"do not\nprove misconduct, because the procedure may require them.\n\nWithout --unit, units are read " +
+			"from org:group if the log has that attribute. --findings runs motcua's own\ndetectors (ping-pong and " +
+			"idle), and writes each finding with the events that prove it."),
 		Example: "  motcua eventlog analyse receipt.xes.gz --unit org:group --unit org:resource --missing own\n" +
 			"  motcua eventlog analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
 		Args:    cobra.ExactArgs(1),
@@ -47,12 +45,12 @@ detectors (ping-pong and idle), and writes each finding with the events that pro
 
 	flags := app.Flags(cmd)
 	flags.Add(&analyse.UnitNames, "--unit KEY", "Read units from this attribute, or by this rule of the mapping file (repeatable)")
-	flags.Add(&analyse.ActorKey, "--actor KEY", "Also measure by person, read from this attribute")
+	flags.Add(&analyse.ActorKey, "--actor KEY", "Also measure handovers between people, reading each person from this attribute")
 	flags.Add(&analyse.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
 	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "Count repeated activities only for this lifecycle transition")
-	flags.Choice(&analyse.missing, "--missing skip|break|own", "Skip events without a unit, break the sequence at them, or treat them as their own unit")
-	flags.Choice(&analyse.order, "--order file|time", "Take events in the order of the file or of time")
-	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the mapping's, or weekdays)")
+	flags.Choice(&analyse.missing, "--missing skip|break|own", "Choose how to treat events without a unit: skip them, break the sequence there, or count them as their own unit")
+	flags.Choice(&analyse.order, "--order file|time", "Order events as in the file, or by time")
+	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the calendar in the mapping file, or weekdays)")
 
 	// Both flags select one case, and differ only in how run prints it.
 	flags.Add(&analyse.Only, "--case CASE", "Show only this case, visit by visit")
@@ -66,9 +64,9 @@ detectors (ping-pong and idle), and writes each finding with the events that pro
 	flags.Add(analyse.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
 
 	flags.Add(&analyse.mapFile, "--map FILE", "Read further options from this mapping file")
-	flags.Add(&analyse.casesFile, "--cases FILE", "Write a CSV file with one row for each case and unit rule")
+	flags.Add(&analyse.casesFile, "--cases FILE", "Write a CSV file with one row for each case and each --unit")
 	flags.Add(&analyse.findingsFile, "--findings FILE", "Write findings to FILE as JSON lines")
-	flags.Add(&analyse.indicators, "--indicators NAME|FILE", "Use this indicator framework for --findings")
+	flags.Add(&analyse.indicators, "--indicators NAME|FILE", "Use this indicator set for --findings")
 	return cmd
 }
 

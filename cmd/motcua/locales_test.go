@@ -116,7 +116,7 @@ func TestAThirdLanguageWorksInProofsAndPages(t *testing.T) {
 
 	runWithLocales(t, folder, "audit", "checkpoint", "--db", db)
 	runWithLocales(t, folder, "audit", "prove", number, "--out", "proof.json", "--db", db)
-	if got := runWithLocales(t, folder, "audit", "verify", "proof.json", "--lang", "de"); !strings.Contains(got, "Journal:") {
+	if got := runWithLocales(t, folder, "audit", "verify", "proof.json", "--lang", "de"); !strings.Contains(got, "History:") {
 		t.Errorf("the proof is shown as:\n%s", got)
 	}
 

@@ -32,8 +32,8 @@ If the URL contains a password, put it in MOTCUA_DB. Other users of the machine 
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&app.RemoveExternal, "--remove-external-cases", "Confirm that the upgrade removes the external cases of 0.4.0")
-	flags.Add(&virtual, "--virtual-clock", "Create the database with a clock that moves only with --at")
+	flags.Add(&app.RemoveExternal, "--remove-external-cases", "Confirm that the upgrade deletes the copies of external systems' cases that motcua 0.4.0 stored")
+	flags.Add(&virtual, "--virtual-clock", "Create the database with a virtual clock, which advances only when a command gives --at")
 	return cmd
 }
 
@@ -62,7 +62,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if server, ok := st.(*postgres.Store); ok {
 		warnings, err := server.Warnings(ctx)
 		if err != nil {
-			return cli.Failed(err, "cannot read the server's settings")
+			return cli.Failed(err, "cannot read the PostgreSQL server's settings")
 		}
 
 		// JSON shows an empty list for a server without warnings, and no list for SQLite, which has no server to check.

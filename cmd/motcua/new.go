@@ -57,7 +57,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 		// This fails for a year that the national calendar lacks, and for which no holidays can be proposed.
 		text, err := procedures.CalendarSkeleton(name, app.Lang, firstYear)
 		if err != nil {
-			return nil, "", cli.BadInput("the holidays of %d and the following year are not known", firstYear)
+			return nil, "", cli.BadInput("there is no built-in list of holidays for %d and the following year", firstYear)
 		}
 		return text, next, nil
 	}
@@ -109,7 +109,7 @@ func (a *app) newStarterVerb(short string, starter starterFunc) *cobra.Command {
 		return starter(name, cal.Name(), isPlain)
 	})
 
-	a.Flags(cmd).Add(&chosen, "--calendar NAME|FILE", "Write the file for the country of this calendar, such as england (default: the calendar in this folder, or vietnam)")
+	a.Flags(cmd).Add(&chosen, "--calendar NAME|FILE", "Use this calendar, and the conventions of its country, such as england (default: the calendar in this folder, or vietnam)")
 	return cmd
 }
 

@@ -24,15 +24,13 @@ func recoverApproveCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "approve",
 		Short: app.Tr("Approve a restored database, so that it sends messages and accepts tokens"),
-		Long: app.Tr(`Approve a database that was restored, moved or rolled back. Until then, it sends no messages, deletes no
-backups and accepts no API tokens. Officers can sign in and work meanwhile. Never approve a test copy.
-
-First repeat the changes that were lost. Revoke tokens again (token list, token revoke), because the
-approval would make them valid. Also repeat webhook add, webhook change and webhook remove, and the
-lost moves and reopenings of cases.
-
-After the approval, each applicant with an open case gets one message with its status, and the waiting
-notifications are sent.`),
+		Long: app.Tr("Approve a database that was restored, relocated or rolled back. Until then, it sends no messages, " +
+			"deletes no\nbackups and accepts no API tokens. Officers can sign in and work meanwhile. Never approve " +
+			"a test copy.\n\nFirst repeat the changes that were lost. Revoke tokens again (token list, token " +
+			"revoke), because the\napproval would make them valid. Also repeat webhook add, webhook change and " +
+			"webhook remove, and the\nlost transitions and reopenings of cases.\n\nAfter the approval, each " +
+			"applicant with an open case gets one message with its status, and the waiting\nnotifications are " +
+			"sent."),
 		Example: "  motcua recover approve --dry-run\n  motcua recover approve",
 		Args:    cobra.NoArgs,
 		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
@@ -92,7 +90,7 @@ motcua recover approve.`),
 
 // adviseOfReopening says what is left to do after a move was called off.
 func (s *session) adviseOfReopening() {
-	s.advise("If the district has been active in another database, close it there with motcua backup --leave. The cases and numbers issued there are not here; before you approve, revoke the tokens that were revoked there.")
+	s.advise("If the district has been active in another database, close it there with motcua backup --leave. This database lacks the cases and case numbers that were issued there. Before you approve this database, revoke the tokens that were revoked there.")
 }
 
 // adviseOfApproval says what an approval would do, and how to give it, if the database awaits one.

@@ -12,18 +12,16 @@ func reportOfficerCmd(app *app) *cobra.Command {
 	var district, officer, period, at string
 	cmd := &cobra.Command{
 		Use:   "officer",
-		Short: app.Tr("Show an officer's work log, what they hold, and their excess"),
-		Long: app.Tr(`Show an officer's work log for a period, for self-assessment. It lists the cases that the officer
-received and the steps that they held or ended, whether or not they finished them. A step belongs to the
-period in which they ended it or, if they did not, last held it.
-
-The excess is the time that the officer held a case, in all visits, beyond the time allowed for the step.
-If a step is late, the hours before a forward or a release count first.
-Leave and time that a head has ruled on do not count. To show the workload, the officer's number of steps
-is printed beside the median of everybody who had a role in their unit.
-
-The report also counts what the officer holds now, and their excess as the overview has it. With --json it
-has the figures of 13 weeks.`),
+		Short: app.Tr("Show an officer's work log, current cases and overrun"),
+		Long: app.Tr("Show an officer's work log for a period, for self-assessment. It lists the cases that the officer\n" +
+			"received and the steps that they held or ended, whether or not they finished them. A step belongs to " +
+			"the\nperiod in which the officer ended it or, failing that, last held it.\n\nThe overrun is the time " +
+			"that the officer held a case beyond the step's time budget, over all visits.\nIf a step is late, the " +
+			"hours before a forward or a release count first.\nLeave does not count, nor does time that a head has " +
+			"excused or charged to a unit. To show the workload,\nthe officer's number of steps is printed beside " +
+			"the median of everybody who had a role in their unit.\n\nThe report also shows how many cases the " +
+			"officer holds now, and the officer's overrun as the overview\ncounts it. With --json, it includes the " +
+			"figures of 13 weeks."),
 		Example: "  motcua report officer --as minh --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {

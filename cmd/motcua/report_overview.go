@@ -15,13 +15,12 @@ func reportOverviewCmd(app *app) *cobra.Command {
 	format := "text"
 	cmd := &cobra.Command{
 		Use:   "overview",
-		Short: app.Tr("Compare districts and units, and show where a period lost its time"),
-		Long: app.Tr(`Show the figures of the overview page: cases received, on time and overdue, and the slowest steps.
-A case counts on the day when it first missed its due date, or else on that of its result or ending.
-
-The Excel workbook of one district also contains the statutory report, and a row for each case.
-To see the cases behind a figure, run motcua case list with --received-in, --on-time-in, --missed-in,
---passed-in, --overrun-in or --result-overdue.`),
+		Short: app.Tr("Compare districts and units, and show where time was lost in a period"),
+		Long: app.Tr("Show the figures of the overview page: cases received, on time and overdue, and the slowest steps.\nA " +
+			"late case counts on the day when it first missed its due date. Any other case counts on the day\nwhen " +
+			"it got its result or ended.\n\nThe Excel workbook of one district also contains the statutory report, " +
+			"and a row for each case.\nTo see the cases behind a figure, run motcua case list with --received-in, " +
+			"--on-time-in, --missed-in,\n--passed-in, --overrun-in or --result-overdue."),
 		Example: "  motcua report overview --db city.db\n  motcua report overview --period 2026-W50\n  motcua report overview --period 2026-Q4 --format xlsx > quy-4.xlsx",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {

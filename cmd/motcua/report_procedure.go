@@ -14,12 +14,12 @@ func reportProcedureCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "procedure PROCEDURE",
 		Short: app.Tr("Show where a procedure's cases queue, and how long each step takes"),
-		Long: app.Tr(`Show the figures of a procedure's process map in one district. Each step has the cases that are in it
-now, the median and the 90th percentile of its working time, and its excess. The step with the most
-excess is the bottleneck. Only excess that made a case late counts. Repeated visits to a step add up.
-
-A case counts in the period in which it first missed a due date, or else in that of its result or ending.
-If the period includes today, the times and moves also cover every open case, as if its step ended now.`),
+		Long: app.Tr("Show the figures of a procedure's process map in one district. For each step, the report shows the " +
+			"cases\nthat are in it now, the median and the 90th percentile of its working time, and its overrun. " +
+			"The step\nwith the most overrun is the bottleneck. Only overruns that made a case late count. " +
+			"Repeated visits to\na step add up.\n\nA late case counts in the period in which it first missed a due " +
+			"date. Any other case counts in the period\nin which it got its result or ended. If the period " +
+			"includes today, the times and transitions also cover\nevery open case, as if its step ended now."),
 		Example: "  motcua report procedure certified-copy\n  motcua report procedure certified-copy --period 2026-W50 --json",
 		Args:    cobra.ExactArgs(1),
 		RunE: app.query(&at, func(ctx context.Context, s *session, args []string) error {

@@ -24,16 +24,14 @@ func restoreCmd(app *app) *cobra.Command {
 	var district string
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
-		Short: app.Tr("Restore a backup, or move a district in from another database"),
-		Long: app.Tr(`Restore the backup FILE, and the attachments in the folder next to it, into the new or empty database that
---db names. A restore is atomic and never overwrites data. If it is interrupted, run it again.
-
-With --district, the command restores one district into a database that other districts may be using.
-See motcua backup --help for how to move a district.
-
-After a restore, case numbers get a mark for the rest of the day, so that no number is issued twice.
-All users must sign in again. The database sends no messages and accepts no API tokens until you run
-motcua recover approve.`),
+		Short: app.Tr("Restore a backup, or relocate a district from another database"),
+		Long: app.Tr("Restore the backup FILE, and the attachments in the folder next to it, into the new or empty " +
+			"database that\n--db names. A restore is atomic and never overwrites data. If it is interrupted, run " +
+			"it again.\n\nWith --district, the command restores one district into a database that other districts " +
+			"may be using.\nSee motcua backup --help for how to relocate a district.\n\nAfter a restore, case " +
+			"numbers get a mark for the rest of the day, so that no number is issued twice.\nAll users must sign " +
+			"in again. The database sends no messages and accepts no API tokens until you run\nmotcua recover " +
+			"approve."),
 		Example: "  motcua restore backups/motcua-2026-12-24.db\n  motcua restore move/ward.db --district phuong-hoan-kiem",
 		Args:    cobra.ExactArgs(1),
 		RunE: cli.Interruptible(func(cmd *cobra.Command, args []string) error {
@@ -64,7 +62,7 @@ func checkBackupFile(file string) error {
 	case info.Size() == 0:
 		return cli.BadInput("the backup %q is an empty file; copy it again, or use an earlier one", file)
 	case info.Size()%backupPage != 0:
-		return cli.Failed(nil, "%q is cut short, or is not a backup; copy it again, or use an earlier one", file)
+		return cli.Failed(nil, "%q is truncated, or is not a backup; copy it again, or use an earlier backup", file)
 	}
 	return nil
 }
@@ -129,7 +127,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	bar.Done()
 	// A restore is one transaction, which on Citus needs the owner's URL. Plain PostgreSQL does not return this error.
 	if errors.Is(err, postgres.ErrNotOwner) {
-		return cli.BadInput("on Citus only the owner can restore; use the owner's URL in place of %q", cli.Redact(a.DB))
+		return cli.BadInput("on Citus, only the database's owner can restore a backup; use the owner's URL instead of %q", cli.Redact(a.DB))
 	}
 	if err != nil {
 		return err
@@ -142,7 +140,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	// The data is restored even if the result could not be printed, so the advice still applies.
 	to.adviseAfterRestore(district, result, epochs)
 	if result.ExternalCases > 0 {
-		warning := i18n.T("Warning: this version stores no external cases, so those of the backup were not restored (cases: %d). They remain in the backup, with their personal data.",
+		warning := i18n.T("Warning: the backup's copies of cases from an external system were not restored, because this version no longer stores them (cases: %d). They remain in the backup, with their personal data.",
 			result.ExternalCases)
 		fmt.Fprintln(a.Err, warning.In(a.Lang))
 	}

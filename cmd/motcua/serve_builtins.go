@@ -49,7 +49,7 @@ func (s *serve) checkBuiltinsChosen(ctx context.Context, eng *engine.Engine) err
 	}
 
 	if len(districts) > 0 {
-		return cli.BadInput("district %q belongs to a program that embeds motcua, which may keep built-in commands off. Choose those that this server offers: --builtins all, --builtins none, or a list such as --builtins claim,forward. Note that the server never runs the program's InTx functions, so a move made here does not write the program's own rows", districts[0])
+		return cli.BadInput("district %q belongs to a program that embeds motcua, and that program may have disabled some built-in commands. Choose the commands that this server offers: --builtins all, --builtins none, or a list such as --builtins claim,forward. Note that the server never runs the program's InTx functions, so a transition made here does not update the program's own tables", districts[0])
 	}
 	return nil
 }

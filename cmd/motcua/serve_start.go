@@ -63,7 +63,7 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 	lines := []string{s.Tr("Running at ") + local}
 	// With --public-url the two addresses can be the same, and one line is then enough.
 	if remote != "" && remote != local {
-		lines = append(lines, s.Tr("Other machines open ")+remote)
+		lines = append(lines, s.Tr("On other machines, open ")+remote)
 	}
 	if remote != "" && s.ACME == "" { // browsers do not trust the certificate that motcua creates
 		trustPage := "http" + strings.TrimPrefix(remote, "https") + "/trust"

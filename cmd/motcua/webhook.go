@@ -93,10 +93,9 @@ func webhookChangeCmd(app *app) *cobra.Command {
 	cmd := oneWebhookCmd(app, &cobra.Command{
 		Use:   "change ID",
 		Short: app.Tr("Change a webhook's URL or secret without losing events"),
-		Long: app.Tr(`Change a webhook's URL or secret. The webhook keeps its position, and undelivered events are posted at once.
-A new secret is printed only once.
-
-Changing a webhook, even without flags, makes you its author and ends any suspension.`),
+		Long: app.Tr("Change a webhook's URL or secret. The webhook keeps its position in the district log, and " +
+			"undelivered events\nare posted at once. A new secret is printed only once.\n\nChanging a webhook, even " +
+			"without flags, makes you its author and resumes the webhook if it was suspended."),
 		Example: "  motcua webhook change 0123456789ab --url https://new.portal.example/motcua\n  motcua webhook change 0123456789ab --new-secret",
 	}, func(ctx context.Context, s *session, id string) error {
 		doc, err := webhook.For(s.Client).Change(ctx, id, change)
@@ -143,7 +142,7 @@ func webhookRemoveCmd(app *app) *cobra.Command {
 			return err
 		}
 		doc.Dropped = &dropped
-		return app.PrintEither(doc, app.Tr("Webhook %s is removed. Undelivered events that are dropped: %d.\n", id, dropped))
+		return app.PrintEither(doc, app.Tr("Webhook %s is removed. Undelivered events discarded: %d.\n", id, dropped))
 	})
 }
 
@@ -163,7 +162,7 @@ Use this command to skip the delay after you have fixed the receiver.`),
 		if err != nil {
 			return err
 		}
-		return app.PrintEither(doc, app.Tr("A running server now posts the parked cases of %s again.\n", id))
+		return app.PrintEither(doc, app.Tr("A running server will now retry the undelivered events of webhook %s.\n", id))
 	})
 }
 

@@ -115,7 +115,7 @@ func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State)
 func (x *adopter) withFile(why i18n.Text, procedure string) i18n.Text {
 	for _, file := range x.req.Files {
 		if file.Name != "" && source.ReadHeading(file.Text).Name == procedure {
-			return i18n.T("%v; %s needs it", why, file.Name)
+			return i18n.T("%v; the file %s needs this role", why, file.Name)
 		}
 	}
 	return why
@@ -147,10 +147,10 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	format := current.Zone().FormatDate
 
 	if day := current.DateOf(start); std.hasClock() && !x.req.Calendar.Covers(day) {
-		return errs.New(errs.ErrInvalid, "%v does not cover %s", x.subjectText(), format(day))
+		return errs.New(errs.ErrInvalid, "%v does not cover the date %s", x.subjectText(), format(day))
 	}
 	if day := max(before.From, after.From); !current.Midnight(day).Equal(x.req.Calendar.Midnight(day)) {
-		x.refuse("the calendar is for another time zone")
+		x.refuse("the new calendar has a different time zone from the calendar in force")
 	}
 	if err := x.checkRange(ctx, std); err != nil {
 		return err

@@ -244,16 +244,16 @@ func TestProceduresOfDecisionAreAdoptedAndWithdrawnTogether(t *testing.T) {
 	p.skipTo(3)
 	faulty.Inject(storetest.Fault{Op: "Append", Call: 2})
 	_, err = adopt(admin.Adoption{Decision: first}, "x1 yy1,")
-	wantText(t, fmt.Sprint(err), "recorded in 1 of 3 standards")
+	wantText(t, fmt.Sprint(err), "recorded in only 1 of 3 configurations")
 	doc, _ := adopt(admin.Adoption{Decision: first}, "x1 yy1,x1 yy1")
-	wantText(t, render.Text(doc, i18n.EN), "Concerns no district: z")
+	wantText(t, render.Text(doc, i18n.EN), "These procedures affect no district: z")
 
 	// A later decision amends x, in two versions. Adopting the first again leaves x alone.
 	p.publish(decided("x", 2, "2/QĐ"), decided("x", 3, "2/QĐ"), decided("v", 1, "2/QĐ"))
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", On: dayAfter(5)}, "x1 yy1,x1 yy1")))
 	p.skipTo(6)
 	doc, _ = adopt(admin.Adoption{Decision: first, Withdraw: true}, "v1 x3,v1 x3")
-	wantText(t, render.Text(doc, i18n.EN), "Left alone where a later version has replaced it: x")
+	wantText(t, render.Text(doc, i18n.EN), "These procedures are not changed in districts that already have a later version: x")
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: first}, "v1 x3 yy1,v1 x3 yy1")))
 	Must(t, ErrOf(adopt(admin.Adoption{Decision: "2/QĐ", Withdraw: true}, "x1 yy1,x1 yy1")))
 	Must(t, ErrOf(adopt(admin.Adoption{Procedure: "z", Districts: []string{"b"}}, "x1 yy1,x1 yy1 z1")))
@@ -345,9 +345,9 @@ func TestAdoptKeepsChildProceduresAvailableToParent(t *testing.T) {
 	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of «whole» opens «part», which would not be in force")
 	Must(t, adopt(part(1, "old")))
 	Must(t, adopt(whole(2, "old")))
-	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of «whole» cannot open version 2 of «part»")
+	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of «whole» cannot open a child case under version 2 of «part»")
 	p.publish(part(2, "new"))
-	wantText(t, fmt.Sprint(adopt(whole(3, "new"))), "version 3 of «whole» cannot open version 1 of «part»")
+	wantText(t, fmt.Sprint(adopt(whole(3, "new"))), "version 3 of «whole» cannot open a child case under version 1 of «part»")
 	Must(t, adopt(whole(3, "new"), part(2, "new")))
 	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Procedure: "part", Withdraw: true, On: dayAfter(3)})
 	wantText(t, fmt.Sprint(err), "would not be in force")
@@ -381,7 +381,7 @@ func TestAdoptRespectsEffectiveDateOfVersion(t *testing.T) {
 	p.publish(dated)
 	ready := edited(commune("a"), "chi: [boss]", "chi: [boss, chair]", "roles: {", "roles: {chair: desk, ")
 	p.Load(ready)
-	for on, why := range map[calendar.Date]string{dayAfter(6): "applies only from 09/03/2026", dayAfter(-1): "is past"} {
+	for on, why := range map[calendar.Date]string{dayAfter(6): "applies only from 09/03/2026", dayAfter(-1): "is in the past"} {
 		_, err := admin.For(p.InDistrict("a")).Adopt(t.Context(), admin.Adoption{Procedure: "letter", On: on})
 		wantText(t, fmt.Sprint(err), why)
 	}
@@ -467,7 +467,7 @@ func TestAdoptCalendarKeepsDistrictsOwnClosures(t *testing.T) {
 	p.file("a")
 	next := stormCalendar(t)
 	england, _ := procedures.Calendar("england")
-	wantText(t, fmt.Sprint(ErrOf(admin.For(p.InDistrict("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "another time zone")
+	wantText(t, fmt.Sprint(ErrOf(admin.For(p.InDistrict("a")).Adopt(t.Context(), admin.Adoption{Calendar: england}))), "a different time zone")
 	p.adopt(admin.Adoption{Calendar: next, Districts: []string{"b"}, On: dayAfter(1)})
 	wantText(t, render.Text(p.adopt(admin.Adoption{Calendar: next, Districts: []string{"a"}}), i18n.EN), "Open cases that are affected: 1")
 	if l := p.Load(own); l.Records != 0 || len(l.Warnings) != 0 {
@@ -559,7 +559,7 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	reason[engine.KeyStated] = o.Received
 	_, later := ward.Do(t.Context(), opened.Case, engine.Command{Event: engine.ReceivedEarlier, Actor: "an", Input: reason})
 	for _, err := range []error{early, later} {
-		if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "cannot take a case that was received on") {
+		if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "cannot be used for a case that was received on") {
 			t.Errorf("an earlier receipt gives %v", err)
 		}
 	}
@@ -664,7 +664,7 @@ func TestCountsDoNotRevealConfidentialCasesToAdministrator(t *testing.T) {
 	}
 	none, _ := answers(0)
 	some, p := answers(2)
-	if wantText(t, some, "there may be some (confidential)"); none != some {
+	if wantText(t, some, "possibly some (the number is confidential)"); none != some {
 		t.Errorf("without cases:\n%s\nwith:\n%s", none, some)
 	}
 	Must(t, p.RunOnce(t.Context()))

@@ -37,12 +37,12 @@ func (a Approval) Effects() i18n.Text {
 func (Approval) Precautions() []i18n.Text {
 	return []i18n.Text{
 		i18n.T("Approve only the one database that is in use, never a copy for testing."),
-		i18n.T("Before you approve, repeat the revocations made in the lost time: tokens, passwords and posts."),
-		i18n.T("Repeat exclusions from confidential cases at once, because an officer who was excluded in that time can read the case again."),
-		i18n.T("Add, change and remove webhooks again, because their old addresses and secrets are back; the receiver of one that is added again must read its cases again."),
-		i18n.T("Repeat the lost moves and reopenings of cases too, or an applicant may be told again of a result that was withdrawn."),
-		i18n.T("Stop the payment program's refunds, and have the cashier enter the lost payments, because a fee that was paid only once can now be refused."),
-		i18n.T("Plan for what follows the approval: lost applications must be filed again with their time of receipt, and a head must excuse the lost time with a ruling, or it is charged to the officers."),
+		i18n.T("Before you approve, repeat any lost revocations: revoke those tokens, reset those passwords and remove those officers from their posts again."),
+		i18n.T("If officers were excluded from confidential cases and that change was lost, exclude them again at once, because they can now read those cases."),
+		i18n.T("Repeat any lost changes to webhooks, because their old addresses and secrets are back. If you add a webhook again, its receiver must fetch its cases again."),
+		i18n.T("Repeat the lost actions on cases, including reopenings. Otherwise an applicant may be notified again of a result that was withdrawn."),
+		i18n.T("Stop the payment program's refunds, and have the cashier enter the lost payments. Until then, a payment may be refused even though the fee was paid only once."),
+		i18n.T("After the approval, enter the lost applications again with their original time of receipt. A head must also excuse the lost time with a ruling; otherwise that time is charged to the officers."),
 		i18n.T("If the restore reported missing attachments, bring them back first, or applicants will be told to download files that are not there."),
 	}
 }
@@ -207,6 +207,6 @@ func (c *call) recordApproval(ctx context.Context, seen *configlog.State, by str
 }
 
 func errApprovalIsStale() error {
-	return errs.New(errs.ErrConflict, "what awaits approval has changed").
-		WithHint("review it again before you approve")
+	return errs.New(errs.ErrConflict, "the details of the restore or failover have changed since you reviewed them").
+		WithHint("review them again before you approve")
 }

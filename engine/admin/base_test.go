@@ -173,8 +173,8 @@ func TestAStaffFileDoesNotRemoveAWorkedDay(t *testing.T) {
 		hired := edited(file, "chi:", "cam: [desk], chi:")
 
 		_, err := p.TryLoad(hired+dayOff(2), admin.LoadOptions{On: dayAfter(1)}) // this file lists the closure
-		wantText(t, fmt.Sprint(err), "the file omits days that are worked by swap: 2026-03-07")
-		wantText(t, fmt.Sprint(p.Load(hired).Warnings), "still worked by swap, although the file omits them: 2026-03-07")
+		wantText(t, fmt.Sprint(err), "the file omits these make-up working days: 2026-03-07")
+		wantText(t, fmt.Sprint(p.Load(hired).Warnings), "remain make-up working days, although the file omits them: 2026-03-07")
 		p.expectLetter("a", 1, 11) // nine working days from 2 March, with Saturday the 7th instead of the 4th
 
 		p.Load(editedFile(ward, func(f *organisation.File) { f.Worked = nil }))
@@ -224,7 +224,7 @@ func TestScheduledFileOverwritesOnlyChangesItsAuthorWasWarnedOf(t *testing.T) {
 	}{
 		"a later change":            {0, "will not overwrite"},
 		"a later file, due earlier": {inMarch(5), "will not overwrite"},
-		"a later file, due later":   {inMarch(20), "the file prevails"},
+		"a later file, due later":   {inMarch(20), "the file's values apply"},
 	} {
 		c := wardWithHistory(t)
 		first := editedFile(c, func(f *organisation.File) { withPhone("113")(f); titled("Town")(f); leaving("binh")(f) })

@@ -188,7 +188,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		}
 		history, err := admin.For(c.Client).DistrictHistory(t.Context())
 		Must(t, err)
-		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "clock confirmed: from 02/03/2026") || last.By == "" {
+		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "system clock confirmed after a gap from 02/03/2026") || last.By == "" {
 			t.Errorf("the register ends with %+v", last)
 		}
 		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || !audit.OK {
@@ -209,8 +209,8 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 			t.Errorf("confirming: %v", err)
 		}
 		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || audit.OK ||
-			!strings.Contains(audit.FirstDiscrepancy.English, "after now") {
-			t.Errorf("audit.Replay = %+v, %v; want a discrepancy that says «after now»", audit, err)
+			!strings.Contains(audit.FirstDiscrepancy.English, "in the future") {
+			t.Errorf("audit.Replay = %+v, %v; want a discrepancy that says «in the future»", audit, err)
 		}
 	})
 }

@@ -299,7 +299,7 @@ func occasions(cal *calendar.Calendar) map[calendar.Date]i18n.Text {
 }
 
 func (s *survey) addBehind(district string) {
-	s.add(district, ExceptionBehind, "standard", i18n.T("Has yet to copy the latest standard"))
+	s.add(district, ExceptionBehind, "standard", i18n.T("Has not yet received the province's latest standard"))
 }
 
 func (s *survey) addUnreachable(district string) {

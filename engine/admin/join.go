@@ -84,15 +84,15 @@ func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjus
 	before := effect.Before
 	after := effect.After.Timeline.Latest()
 	if after.Membership() == nil {
-		return errs.New(errs.ErrInvalid, "%v names no province that has a standard", before.Title).
-			WithHint("give its file the key province, and give the file of that province the key wards")
+		return errs.New(errs.ErrInvalid, "%v does not belong to a province that has a standard configuration", before.Title).
+			WithHint("add the key province to the district's file, and the key wards to the province's file")
 	}
 
 	movesDue := func(a scheduler.Adjustment) bool { return len(a.Dues) > 0 || len(a.Retracted) > 0 }
 	if slices.ContainsFunc(adjusted, movesDue) {
-		return errs.New(errs.ErrInvalid, "%v cannot join, because the province's calendar would move a due date",
+		return errs.New(errs.ErrInvalid, "%v cannot join its province, because the province's calendar would change the due date of a case",
 			before.Title).
-			WithHint("first give it the province's days off, and write its present hours into its file")
+			WithHint("first add the province's days off and the district's current office hours to the district's file")
 	}
 	return c.checkNoNewVacancy(ctx, before, after)
 }
@@ -120,8 +120,8 @@ func (c *call) checkNoNewVacancy(ctx context.Context, district *configlog.State,
 	if titles == nil {
 		return nil
 	}
-	return errs.New(errs.ErrInvalid, "%v cannot join, because nobody would be «%s»", district.Title, strings.Join(titles, "», «")).
-		WithHint("first give its units the ids of the standard, and give them officers with those roles")
+	return errs.New(errs.ErrInvalid, "%v cannot join its province, because nobody would have the role «%s»", district.Title, strings.Join(titles, "», «")).
+		WithHint("first give the district's units the ids that the province's standard uses, and add officers with those roles")
 }
 
 // vacanciesUnder returns the vacancies of the versions that a district runs with an organisation, ignoring leave.

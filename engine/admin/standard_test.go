@@ -119,7 +119,7 @@ func TestPilotVersionCanBeRolledOutAndWithdrawn(t *testing.T) {
 	}
 
 	inOneWard := admin.Adoption{Procedure: "letter", Version: 2, Withdraw: true, Districts: []string{"b"}}
-	wantText(t, fmt.Sprint(ErrOf(admin.For(p.Client).Adopt(t.Context(), inOneWard))), "only be withdrawn from all")
+	wantText(t, fmt.Sprint(ErrOf(admin.For(p.Client).Adopt(t.Context(), inOneWard))), "withdrawn only from all wards")
 	p.adopt(admin.Adoption{Version: 2, Withdraw: true})
 	p.expect("b1 m1")
 	p.CheckAudit()
@@ -136,7 +136,7 @@ func TestAMembersFileCannotContradictTheStandard(t *testing.T) {
 			"head@boss":  ward + annex + "roles: {head@boss: annex}\n",
 			"level":      edited(ward, "head:", "level: province, head:") + "  hall: {title: Hall, level: commune}\n",
 		} {
-			wantText(t, fmt.Sprint(ErrOf(p.TryLoad(file, admin.LoadOptions{}))), "the province decides the key "+key+" ")
+			wantText(t, fmt.Sprint(ErrOf(p.TryLoad(file, admin.LoadOptions{}))), "the province sets the key "+key+" ")
 		}
 	}
 

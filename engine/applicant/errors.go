@@ -17,17 +17,19 @@ func errNoCase() error {
 		WithHint("if you have a receipt for it, please ask at the desk")
 }
 
-func errNoAction() error { return errs.New(errs.ErrNotFound, "this case has no such action") }
+func errNoAction() error {
+	return errs.New(errs.ErrNotFound, "this action is not available for this case")
+}
 
-func errNoPaper() error { return errs.New(errs.ErrNotFound, "this case has no such paper") }
+func errNoPaper() error { return errs.New(errs.ErrNotFound, "this case has no such document") }
 
 func errNobody() error {
-	return errs.New(errs.ErrDenied, "a service can do this only for an applicant").WithHint("specify whom it acts for")
+	return errs.New(errs.ErrDenied, "a service must act on behalf of an applicant to do this").WithHint("specify the person for whom the service acts")
 }
 
 func errChanged() error {
 	return errs.New(errs.ErrConflict, "this has been answered already, or the case has changed since you read it").
-		WithHint("open the case again")
+		WithHint("reload the case to see its current state")
 }
 
 func errUnreachable() error {

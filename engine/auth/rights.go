@@ -109,7 +109,7 @@ var Rights = []Right{
 	{OpCaseShow, i18n.T("See a case's history and time limits"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpCasePersonal, i18n.T("See a case's personal data, reasons and documents"), ReachUnits, ReachUnits, ReachDistrict, ReachNothing},
 	{OpCaseOpen, i18n.T("Open a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
-	{OpCaseDo, i18n.T("Move a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
+	{OpCaseDo, i18n.T("Take an action on a case"), ReachAsProcedure, ReachAsProcedure, ReachNothing, ReachNothing},
 	{OpCaseMigrate, i18n.T("Migrate cases to another version of their procedure"), ReachNothing, ReachNothing, ReachNothing, ReachDistrict},
 	{OpFeed, i18n.T("Follow a district's log"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},
 	{OpReport, i18n.T("See reports"), ReachDistrict, ReachDistrict, ReachDistrict, ReachNothing},

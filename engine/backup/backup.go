@@ -72,7 +72,7 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	}
 	// A transfer moves one district, which must be able to work from the copy. An audit copy cannot be restored.
 	if opts.Leave && (opts.ForAudit || opts.District == "") {
-		return Result{}, errs.New(errs.ErrInvalid, "to move a district out, name the district and make a full copy")
+		return Result{}, errs.New(errs.ErrInvalid, "to relocate a district, name the district and make a full backup, not an audit copy")
 	}
 
 	// Only its mark keeps an audit copy from being restored as a backup.
@@ -153,7 +153,7 @@ func checkNoExternalCases(ctx context.Context, s store.Store, district string) e
 	if len(lists) == 0 {
 		return nil
 	}
-	return errs.New(errs.ErrInvalid, "the database still holds external cases, which a backup of this version would lack (cases: %d)",
+	return errs.New(errs.ErrInvalid, "cannot back up the database, because it still holds copies of cases from an external system, which this version would leave out (cases: %d)",
 		store.CountExternalCases(lists)).WithHint("make the backup with motcua 0.4.0, or upgrade the database first")
 }
 
@@ -259,7 +259,7 @@ func copyError(err error) error {
 	}
 
 	if tied, ok := errors.AsType[*storecopy.TiedError](err); ok {
-		return errs.New(errs.ErrConflict, "the district cannot leave yet, because it shares unfinished work with others: %s", tied.List()).
+		return errs.New(errs.ErrConflict, "the district cannot be relocated yet, because it shares unfinished work with other districts: %s", tied.List()).
 			WithHint("finish that shared work first")
 	}
 
@@ -275,7 +275,7 @@ func copyError(err error) error {
 			WithHint("check the clocks of both machines")
 	case errors.Is(err, storecopy.ErrDiffers):
 		return errs.New(errs.ErrCorrupt, "the copy differs from the original when read back").
-			WithHint("check the disk, then copy again")
+			WithHint("check the disk, then try again")
 	}
 	return errmap.Wrap(err)
 }

@@ -495,7 +495,7 @@ func checkPauses(q *Question) ([]Pause, error) {
 			return nil, inputError("a pause ends before it begins")
 		}
 		if !q.Running && !pause.From.After(q.Start) {
-			return nil, inputError("a pause must begin after the start")
+			return nil, inputError("a pause must begin after the time limit starts")
 		}
 		pauses = append(pauses, pause)
 	}

@@ -157,7 +157,7 @@ func TestAProofExplainsCounterHours(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		const want = "  Sat 07 Mar 2026  weekly day off: counter hours do not count\n  Sun 08 Mar 2026  weekly day off\n"
+		const want = "  Sat 07 Mar 2026  weekly day off: only the desk is open, so these hours do not count\n  Sun 08 Mar 2026  weekly day off\n"
 		if text := p.Text(i18n.EN); !strings.Contains(text, want) {
 			t.Errorf("proof of %s:\n%s\nwant it to contain:\n%s", words, text, want)
 		}

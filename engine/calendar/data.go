@@ -223,7 +223,7 @@ func (s Session) MarshalText() ([]byte, error) { return []byte(s.String()), nil 
 
 // UnmarshalText parses the session like ParseSession.
 func (s *Session) UnmarshalText(b []byte) error {
-	return unmarshal(s, b, ParseSession, "invalid session %q; write it like 08:00-12:00")
+	return unmarshal(s, b, ParseSession, "invalid office hours %q; write them like 08:00-12:00")
 }
 
 // minus returns the parts of s that the sorted sessions do not cover.
@@ -338,7 +338,7 @@ func checkData(d *Data) error {
 	case d.Edition == "" || strings.ContainsAny(d.Edition, "@# \t\n"):
 		return inputError("a calendar needs an edition without @, # or spaces")
 	case !d.Offset.isUnderOneDay():
-		return inputError("the offset is more than a day")
+		return inputError("the calendar's UTC offset is more than a day")
 	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays: // the index counts all open minutes in an int32
 		return inputError("a calendar must cover from one day to 1000 years")
 	}
@@ -361,7 +361,7 @@ func checkData(d *Data) error {
 func checkSessions(list []Sessions) error {
 	for _, s := range list {
 		if s.Days == 0 {
-			return inputError("the sessions name no day of the week")
+			return inputError("the office hours name no day of the week")
 		}
 		if err := checkHours(s.Hours); err != nil {
 			return err
@@ -374,7 +374,7 @@ func checkSessions(list []Sessions) error {
 func checkEarlier(list []EarlierSessions) error {
 	for i, earlier := range list {
 		if i > 0 && earlier.Until <= list[i-1].Until {
-			return inputError("the office hours until %s are out of order", earlier.Until)
+			return inputError("the earlier office hours that apply until %s are out of order; list earlier office hours by date", earlier.Until)
 		}
 		if err := checkSessions(earlier.Sessions); err != nil {
 			return err
@@ -388,7 +388,7 @@ func checkHours(list []Session) error {
 	previousEnd := 0
 	for _, session := range list {
 		if session.From < previousEnd || session.To <= session.From || session.To > minutesPerDay {
-			return inputError("session %s is invalid or out of order", session)
+			return inputError("the office hours %s are invalid or out of order", session)
 		}
 		previousEnd = session.To
 	}

@@ -177,11 +177,11 @@ func ParseCutOff(s string) (int, bool) {
 func (l Limit) Check() error {
 	switch {
 	case l.Unit.Kind() == 0:
-		return inputError("the limit has no unit")
+		return inputError("the time limit has no unit, such as working days")
 	case l.Unit == SameDay && (l.N < 0 || l.N > 1):
 		return inputError("«same day» cannot have a number other than 1")
 	case l.Unit != SameDay && l.N < 1:
-		return inputError("the number must be a whole number of at least 1")
+		return inputError("the number in a time limit must be a whole number of at least 1")
 	case l.CutOff != 0 && l.Unit.isDuration():
 		return inputError("a cut-off applies only to limits counted by date, not to hours or minutes")
 	case l.CutOff < CutOffMidnight || l.CutOff >= minutesPerDay:
@@ -274,7 +274,7 @@ func RuleLimit(name string, n int64) (Limit, error) {
 
 	rule := Rules[i]
 	if n > math.MaxInt64/rule.Times {
-		return Limit{}, inputError("the number is too large for any calendar")
+		return Limit{}, inputError("the time limit is too long for any calendar")
 	}
 	limit := Limit{N: n * rule.Times, Unit: rule.Unit}
 	return limit, limit.Check()

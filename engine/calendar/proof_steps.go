@@ -190,7 +190,7 @@ func (w *walk) explainHours(step *Step) {
 func (w *walk) explainClosed(step *Step) {
 	step.Kind = StepRest
 	if len(w.calendar.CounterHours(step.From)) > 0 {
-		step.Title = i18n.T("counter hours do not count")
+		step.Title = i18n.T("only the desk is open, so these hours do not count")
 		return
 	}
 	if closure, ok := w.calendar.closureOn(step.From); ok {

@@ -175,7 +175,7 @@ func (z Zone) skips(local int64) bool {
 func checkChanges(d *Data) error {
 	for i, change := range d.Changes {
 		if d.Zone == "" {
-			return inputError("a calendar whose clocks change needs the name of its zone")
+			return inputError("a calendar with daylight saving time needs the name of its time zone")
 		}
 
 		isTooSoon := i > 0 && change.At.Sub(d.Changes[i-1].At) < 48*time.Hour
@@ -201,7 +201,7 @@ func (c *Calendar) checkChangesAreOutsideHours() error {
 			for _, session := range c.hoursOf(date) {
 				opens, closes := session.on(date)
 				if opens <= to && from <= closes {
-					return inputError("the clocks of %s change during the session %s on %s; close that date or change its hours",
+					return inputError("the clocks of %s change during the office hours %s on %s; make that date a day off, or change its hours",
 						c.zone, session, Date(date))
 				}
 			}

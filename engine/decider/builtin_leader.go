@@ -251,16 +251,16 @@ func (d *env) reviewForm(o *Option, refused error, _ time.Time) error {
 }
 
 var (
-	labelAsked  = i18n.T("Who is to explain")
+	labelAsked  = i18n.T("Who must explain")
 	labelAnswer = i18n.T("Answer")
 
-	textLeaderOnly    = i18n.T("only the head of a unit that holds or held the case, or of a unit above, may do this")
+	textLeaderOnly    = i18n.T("only the head of a unit that holds or held the case, or the head of a higher unit, may do this")
 	textNothingOwed   = i18n.T("the case is waiting or suspended, so there is no work to send a reminder about")
-	textRemindsSelf   = i18n.T("you hold the case yourself")
+	textRemindsSelf   = i18n.T("you are the assignee of this case yourself")
 	textNotAsked      = i18n.T("nobody has asked you to explain this case")
 	textNobodyToAsk   = i18n.T("nobody under you has worked on this case")
-	textBadAsked      = i18n.T("name who is to explain: somebody under you who worked on the case, or heads a unit that held it")
-	textNoOpenAnswer  = i18n.T("no answer is waiting for review")
-	textNameTheAnswer = i18n.T("give the entry number of an answer that is waiting for review")
-	textOwnAnswer     = i18n.T("nobody may review their own answer, or one on a finding that names them")
+	textBadAsked      = i18n.T("choose who must explain: a subordinate who worked on the case, or who heads a unit that held it")
+	textNoOpenAnswer  = i18n.T("no explanation is waiting for review")
+	textNameTheAnswer = i18n.T("give the entry number of an explanation that is waiting for review")
+	textOwnAnswer     = i18n.T("you cannot review your own explanation, or an explanation of a finding that names you")
 )

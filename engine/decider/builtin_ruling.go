@@ -183,13 +183,13 @@ func (d *env) termFields(given *journal.Ruling, now time.Time) []Field {
 var (
 	labelFrom   = i18n.T("Start of the period")
 	labelTo     = i18n.T("End of the period")
-	labelHeldBy = i18n.T("Only the time held by")
-	labelCharge = i18n.T("Unit that answers for the time")
+	labelHeldBy = i18n.T("Only the time of this officer")
+	labelCharge = i18n.T("Unit to charge the time to")
 	labelRevoke = i18n.T("Entry of the ruling to revoke")
 
-	textHigherHeadOnly = i18n.T("only the head of a unit above the one whose time it is may rule, and only in person")
+	textHigherHeadOnly = i18n.T("only the head of a higher unit may excuse or charge a unit's time, and a substitute may not do so")
 	textEmptyPeriod    = i18n.T("the period must end after it starts")
-	textPeriodNotOver  = i18n.T("the period is not over yet; a ruling is only about the past")
-	textRevokesOnly    = i18n.T("a revocation takes no period, officer or unit")
+	textPeriodNotOver  = i18n.T("the period is not over yet; a ruling can cover only time that has passed")
+	textRevokesOnly    = i18n.T("to revoke a ruling, leave out the period, the officer and the unit")
 	textNameTheRuling  = i18n.T("give the entry number of a ruling in this case")
 )

@@ -202,7 +202,7 @@ func (d *env) checkNotLeftToOffice(transition *procedure.Transition, whom string
 }
 
 func textOfficeHasStep(office i18n.Text) i18n.Text {
-	return i18n.T("«%s» has this step, and makes this move itself; wait for it, or ask a head to recall the request", office)
+	return i18n.T("«%s» is handling this step and must take this action itself; wait for that office, or ask a head to recall the request", office)
 }
 
 // recordAnswer completes the draft that records the end of a request of steps. It copies what the chosen move needs,

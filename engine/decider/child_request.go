@@ -380,11 +380,11 @@ func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 		switch {
 		case child.IsAdvisory():
 			if declaresRequest(to, child.Name) {
-				return i18n.T("the new version has a request «%s», and the case has an advisory request of that name", child.Name)
+				return i18n.T("the new version has a request «%s», but the case already uses that name for an advisory opinion", child.Name)
 			}
 		case d.c.IsOpenRequest(child):
 			if !takesAnswers(declaration(to, child), declaration(d.m, child)) {
-				return i18n.T("the request «%s» is still open, and the new version lacks it or one of its answers", child.Name)
+				return i18n.T("the request «%s» is still open, and the new version lacks that request or one of its possible answers", child.Name)
 			}
 		}
 	}
@@ -420,11 +420,11 @@ func (d *env) requestTitle(ch *casefile.Child) i18n.Text {
 }
 
 var (
-	textAssigneeOrHeadOnly     = i18n.T("only the holder of the case, or a head above them, may manage its requests")
+	textAssigneeOrHeadOnly     = i18n.T("only the case's assignee, or a head above the assignee, may manage the case's requests")
 	textHeadRecallsSteps       = i18n.T("only a head may recall a step from another office")
-	textNoAdviceInConfidential = i18n.T("a confidential case can ask only the offices that its procedure names")
-	textNoAdviceInRequest      = i18n.T("a request cannot ask further offices; only the case that made it can")
-	textHasOwnLimits           = i18n.T("that case has the time limits of its own procedure, so only its own office can extend them")
+	textNoAdviceInConfidential = i18n.T("a confidential case can send requests only to the offices that its procedure names")
+	textNoAdviceInRequest      = i18n.T("this case is itself a request, so it cannot ask other offices; only its parent case can")
+	textHasOwnLimits           = i18n.T("the child case follows the time limits of its own procedure, so only the office that handles it can extend them")
 	textDateOutsideCalendar    = i18n.T("the district's calendar does not cover that date")
 )
 
@@ -437,11 +437,11 @@ func textNoOpenRequest(name string) i18n.Text {
 }
 
 func textAskedInOtherStep(name string) i18n.Text {
-	return i18n.T("«%s» can be asked for only in the step that opens it", name)
+	return i18n.T("the request «%s» can be sent only in the step that the procedure specifies for it", name)
 }
 
 func textProcedureGivesLimit(office i18n.Text) i18n.Text {
-	return i18n.T("the procedure gives «%s» its time limit, so ask without a date; an open request can be extended", office)
+	return i18n.T("the procedure sets the time limit for «%s», so send the request without a date; you can extend the request while it is open", office)
 }
 
 func textDeskActsFor(office i18n.Text) i18n.Text {
@@ -453,5 +453,5 @@ func textDateNotLater(than string) i18n.Text {
 }
 
 func textCannotRecall(office i18n.Text) i18n.Text {
-	return i18n.T("the case requires the answer of «%s»; if a wrong value is the cause, correct it first", office)
+	return i18n.T("the request cannot be recalled, because the case requires an answer from «%s»; if that is because of a wrong value in the case, correct the value first", office)
 }

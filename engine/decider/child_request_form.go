@@ -187,7 +187,7 @@ func (d *env) requestDueField(after time.Time) Field {
 var (
 	labelOfficeToAsk = i18n.T("Office to ask")
 	labelRequest     = i18n.T("to_office::Request")
-	labelRequestDue  = i18n.T("Date for the answer")
+	labelRequestDue  = i18n.T("Answer due by")
 )
 
 func textAdvice(office i18n.Text) i18n.Text { return i18n.T("%s, for a further opinion", office) }

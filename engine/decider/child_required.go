@@ -62,7 +62,7 @@ func (d *decider) checkNothingRequired(way route) error {
 		return nil
 	}
 	office := d.m.OfficeTitle(missing[0].At)
-	reason := i18n.T("the result needs the opinion of «%s», which has not been asked; record the facts by a correction or ask that office first", office)
+	reason := i18n.T("the result needs an opinion from «%s», which has not been asked; first correct the case's details, or ask that office", office)
 	return d.refuse(casefile.CodeRequired, reason, missing[0].Name)
 }
 

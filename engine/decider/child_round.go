@@ -115,7 +115,7 @@ func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, err
 	avoidsObjector := !slices.Contains(units, named) && slices.Contains(d.view.BoundUnits(d.m.Name, ch.At), named)
 	if avoidsObjector {
 		objector := d.unitTitle(units[0])
-		reason := i18n.T("%s has objected, and only it can withdraw the objection; ask that unit again", objector)
+		reason := i18n.T("%s has objected, and only that unit can withdraw its objection; ask that unit again", objector)
 		refusal := withArg(d.refuse(casefile.CodeNameTheUnit, reason, units...), "role", ch.At)
 		return "", blame(refusal, casefile.UnitPrefix+ch.Name, casefile.Invalid)
 	}
@@ -141,10 +141,10 @@ func (d *env) objectionObstacle(to *procedure.Machine) i18n.Text {
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]
 		if d.c.Objects(ch) && !ch.IsAdvisory() && !slices.ContainsFunc(to.States, ch.IsOpenedBy) {
-			return i18n.T("an objection stands under «%s», and the new version has no such request", ch.Name)
+			return i18n.T("the request «%s» was answered with an objection that still applies, and the new version has no such request", ch.Name)
 		}
 	}
 	return i18n.Text{}
 }
 
-var textVoidObjection = i18n.T("another office's objection stands, and a new case would not carry it over; refuse or withdraw this case instead, or ask that office to reopen its answer")
+var textVoidObjection = i18n.T("the case cannot be voided, because another office has objected and a new case would lose that objection; refuse or withdraw this case instead, or ask that office to reopen its answer")

@@ -267,9 +267,9 @@ func (d *decider) admit(e *journal.Entry) error {
 }
 
 var (
-	labelAdmitted = i18n.T("Officer to admit")
+	labelAdmitted = i18n.T("Officer to grant access to")
 
-	textMayNotAdmit   = i18n.T("only a reader of the case may admit another. If all readers have left or are on leave, ask an auditor. The auditor must have been appointed before the case was opened, or belong to another district")
-	textNobodyToAdmit = i18n.T("every officer who has a role in handling cases is a reader of this case already, or is excluded")
-	textBadAdmitted   = i18n.T("name another officer who has a role in handling cases, and who is neither a reader of this case nor excluded")
+	textMayNotAdmit   = i18n.T("only an officer who has access to this confidential case may grant access to others. If all those officers have left or are on leave, ask an auditor. The auditor must have been appointed before the case was opened, or belong to another district")
+	textNobodyToAdmit = i18n.T("every officer who has a role in handling cases already has access to this case, or is excluded from it")
+	textBadAdmitted   = i18n.T("choose another officer who has a role in handling cases, has no access to this case yet, and is not excluded from it")
 )

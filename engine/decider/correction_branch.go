@@ -37,7 +37,7 @@ func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
 		return d.refuseWrongTurn(turns[0])
 	}
 	if journal.IsOfficer(draft.Actor) && d.hasPendingWrongTurn() && d.goesBeyondRemedy(draft, way) {
-		return d.refuse(casefile.CodeGuard, i18n.T("a correction that waits for a head would have taken the case another way; send the case back so that it can be confirmed, or have it declined"))
+		return d.refuse(casefile.CodeGuard, i18n.T("a correction is waiting for a head to confirm it, and would have sent the case along a different route; send the case back so that the correction can be confirmed, or have the correction declined"))
 	}
 	return nil
 }
@@ -67,9 +67,9 @@ func (d *env) hasPendingWrongTurn() bool {
 
 func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 	if turn.From == "" {
-		return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, the case would not have been opened as it was; void it and enter it again"))
+		return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, the case would have started on a different route; void the case and enter it again"))
 	}
-	return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, «%s» would not have taken the case this way; first send the case back to «%s» or, if that is no longer possible, void it and enter it again",
+	return d.refuse(casefile.CodeGuard, i18n.T("with the corrected value, the action «%s» would have sent the case along a different route; first send the case back to «%s» or, if that is no longer possible, void the case and enter it again",
 		d.declaredTransition(turn).Title, d.m.State(turn.From).Title))
 }
 

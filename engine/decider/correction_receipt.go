@@ -507,22 +507,22 @@ var (
 
 	textSameReceipt        = i18n.T("that time of receipt is recorded already")
 	textReceiptTooLate     = i18n.T("the case has ended, so its time of receipt cannot be changed unless the case is reopened first")
-	textReceiptOfSuccessor = i18n.T("a transferred case counts here from its arrival; its first receipt is already on record")
-	textReceiptOfChild     = i18n.T("a child case counts from when it was requested; state the earlier receipt in its parent if needed")
-	textNeverRan           = i18n.T("the district has never run that version")
-	textOnlyHeadDeclines   = i18n.T("the case has the version of the stated time and cannot migrate to another, so only the head can decline this request")
+	textReceiptOfSuccessor = i18n.T("a transferred case counts from its arrival in this district; its original time of receipt is already recorded")
+	textReceiptOfChild     = i18n.T("a child case counts from when it was requested; if needed, correct the time of receipt in its parent case")
+	textNeverRan           = i18n.T("the district has never used that version of the procedure")
+	textOnlyHeadDeclines   = i18n.T("only the head can decline this earlier time of receipt, because the case uses the procedure version of that time and cannot migrate to another version")
 )
 
 func textOtherVersionThen(version int, why i18n.Text) i18n.Text {
-	return i18n.T("a case that was received then must follow version %d of the procedure, but this one cannot migrate: %s. Void it, and enter it again with that time of receipt", version, why)
+	return i18n.T("a case received at that time must follow version %d of the procedure, but this case cannot migrate to it: %s. Void the case, and enter it again with that time of receipt", version, why)
 }
 
 func textNotEarlier(arrived string) i18n.Text {
-	return i18n.T("the case counts as received at %s; state an earlier time", arrived)
+	return i18n.T("the case is recorded as received at %s; give an earlier time", arrived)
 }
 
 func textSameSupply(opened string) i18n.Text {
-	return i18n.T("the supplement already counts as received then; for the application, state a time up to %s", opened)
+	return i18n.T("the supplement is already recorded as received at that time; to correct the application's time of receipt, give a time no later than %s", opened)
 }
 
 func textBeforeCalendar(first string) i18n.Text {
@@ -530,5 +530,5 @@ func textBeforeCalendar(first string) i18n.Text {
 }
 
 func textAfterEntry(opened string) i18n.Text {
-	return i18n.T("nothing can have been received after it was entered; state a time up to %s for the application or, for a supplement, one between its request and its entry", opened)
+	return i18n.T("the time of receipt cannot be later than the time of entry; for the application, give a time no later than %s; for a supplement, give a time between when it was requested and when it was entered", opened)
 }

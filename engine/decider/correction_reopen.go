@@ -300,19 +300,19 @@ var (
 	labelCameAt = i18n.T("When the applicant came")
 
 	textNotEnded         = i18n.T("the case has not ended, so there is nothing to reopen")
-	textNothingToRestore = i18n.T("the case was voided or ended at its reception, so it cannot be reopened%s", openAnew)
-	textFollowed         = i18n.T("another case follows this one; state the earlier receipt in that case")
-	textWaitRanOut       = i18n.T("the wait has run out; state when the applicant came within it, and submit the requested documents")
-	openAnew             = i18n.T("; open a new case and state its earlier receipt")
+	textNothingToRestore = i18n.T("the case was voided, or ended as soon as it was received, so it cannot be reopened%s", openAnew)
+	textFollowed         = i18n.T("a later case already continues this case; record the earlier time of receipt in the later case")
+	textWaitRanOut       = i18n.T("the waiting period has expired; give the time within that period when the applicant came, and submit the requested documents")
+	openAnew             = i18n.T("; open a new case and record the earlier time of receipt there")
 )
 
 // minute formats an instant for a reason.
 func (d *env) minute(t time.Time) string { return d.cal.Zone().Format(t, "15:04 {date}") }
 
 func textReopenTooLate(at string) i18n.Text {
-	return i18n.T("a case can be reopened for ten working days, which ended at %s%s", at, openAnew)
+	return i18n.T("a case can be reopened only within ten working days, and that period ended at %s%s", at, openAnew)
 }
 
 func textOutsideWait(from, until string) i18n.Text {
-	return i18n.T("state when the applicant came, within the wait from %s to %s", from, until)
+	return i18n.T("give the time when the applicant came, which must be within the waiting period from %s to %s", from, until)
 }

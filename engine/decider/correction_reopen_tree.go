@@ -183,10 +183,10 @@ func (d *decider) parentReopened(now time.Time) error {
 }
 
 var (
-	textReopenParent      = i18n.T("the case was closed by its parent; ask for the parent to be reopened, which reopens this case too")
-	textRecalculatedSince = i18n.T("the time limits or the version have changed since the case left that step, so it cannot return; decline this request")
+	textReopenParent      = i18n.T("the case was closed together with its parent case; ask for the parent case to be reopened, which reopens this case too")
+	textRecalculatedSince = i18n.T("the case cannot return to that step, because its time limits or procedure version have changed since it left the step; decline this request")
 )
 
 func textReturnTooLate(until string) i18n.Text {
-	return i18n.T("this request was valid for ten working days, which ended at %s; decline it", until)
+	return i18n.T("this request has expired: it was valid for ten working days, until %s; decline it", until)
 }

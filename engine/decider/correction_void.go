@@ -42,7 +42,7 @@ func (d *decider) void(e *journal.Entry) error {
 	}
 	// A duplicate counts in no figure, so an office could otherwise remove any late case from its on-time rate.
 	if d.cmd.HasOtherApplicant && d.c.HasMissedLimit() {
-		reason := i18n.T("a case that has missed a due date can only be the duplicate of a case of the same applicant; finish it, or void it without naming a duplicate")
+		reason := i18n.T("a case that has missed a due date can be voided as a duplicate only if the other case has the same applicant; finish the case, or void it without marking it as a duplicate")
 		return d.refuse(casefile.CodeFinal, reason)
 	}
 	if d.c.Objection("") != nil { // a new case would not carry the objection over

@@ -67,7 +67,7 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	was := d.m.State(d.c.State)
 	is := to.State(d.c.State)
 	if is == nil || is.Final() {
-		return i18n.T("the new version has no step «%s»; map the step if it was renamed, or else the case must complete it first", was.Title)
+		return i18n.T("the new version has no step «%s»; if the step was renamed, map it to its new name; otherwise the case must complete the step first", was.Title)
 	}
 
 	if is.Owner != was.Owner {
@@ -75,7 +75,7 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	}
 	isSameStep := is.WaitsFor == was.WaitsFor && is.Task == was.Task && is.At == was.At
 	if !isSameStep || opensMore(is, was) {
-		return i18n.T("in the new version, «%s» has another holder or waits for something else", was.Title)
+		return i18n.T("in the new version, the step «%s» has a different assignee or waits for something else", was.Title)
 	}
 	return i18n.Text{}
 }
@@ -119,7 +119,7 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 func (d *env) futureObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.lostSteps(to) {
 		if was.Name == d.c.State || d.stateMap().Waived(was.Name) == "" {
-			return i18n.T("the case must still pass «%s», which the new version removes, bypasses or gives to somebody else", was.Title)
+			return i18n.T("the case must still go through the step «%s», which the new version removes, bypasses or assigns to somebody else", was.Title)
 		}
 	}
 	return i18n.Text{}
@@ -174,7 +174,7 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 				return d.keepsConditions(old, trans) && d.keepsBars(to, old, trans)
 			}
 			if !slices.ContainsFunc(former, isKept) {
-				return i18n.T("«%s» is still ahead of the case, and the new version changes its condition or no longer requires another person", former[0].Title)
+				return i18n.T("the case can still reach the action «%s», and the new version changes its condition or no longer requires a different person to take it", former[0].Title)
 			}
 		}
 	}
@@ -330,10 +330,10 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 		is := to.Timer(was.Name)
 		losesLimit := is != nil && len(is.Within.Limits) == 0 && len(was.Within.Limits) > 0
 		if is == nil || losesLimit || !d.runsAlike(was, is, to) {
-			return i18n.T("in the new version, «%s» is removed, or starts, pauses or stops at other steps", was.Title)
+			return i18n.T("in the new version, the time limit «%s» is removed, or starts, pauses or stops at different steps", was.Title)
 		}
 		if is.IsPeriod != was.IsPeriod { // it would hide a lateness, or create one
-			return i18n.T("«%s» is a deadline in only one of the two versions", was.Title)
+			return i18n.T("«%s» is a deadline in one version, but in the other it is a period whose expiry does not make the case late", was.Title)
 		}
 	}
 
@@ -341,7 +341,7 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 	// for that. A new deadline is accepted, and does not bind the case unless it starts later.
 	for _, timer := range to.Timers {
 		if timer.IsPeriod && d.m.Timer(timer.Name) == nil && d.hasPassedStartOf(timer) {
-			return i18n.T("the new version adds the period «%s», which would have begun already", timer.Title)
+			return i18n.T("the new version adds the period «%s», but the case has already passed the point where that period starts", timer.Title)
 		}
 	}
 	return i18n.Text{}
@@ -384,7 +384,7 @@ func (d *env) hasPassedStartOf(timer *procedure.Timer) bool {
 // version relies on.
 func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	differs := func(name string) i18n.Text {
-		return i18n.T("in the new version, «%s» is removed or has another type", d.titleOf(name))
+		return i18n.T("in the new version, the field or document «%s» is removed or has a different type", d.titleOf(name))
 	}
 
 	for i := range d.c.Data {
@@ -407,7 +407,7 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	for _, name := range to.Assumes(d.c.State) {
 		if journal.FindFieldValue(d.c.Data, name) == nil && journal.FindDocument(d.c.Documents, name) == nil {
 			newVersion := env{m: to}
-			return i18n.T("the new version relies on «%s», which the case lacks", newVersion.titleOf(name))
+			return i18n.T("the new version needs the field or document «%s», which the case does not have", newVersion.titleOf(name))
 		}
 	}
 	return i18n.Text{}
@@ -434,12 +434,12 @@ func (d *env) timerTitle(name string) i18n.Text {
 
 var (
 	textNotOpen         = i18n.T("the case is not open")
-	textOtherVersion    = i18n.T("the case is on another version")
+	textOtherVersion    = i18n.T("the case uses a different version of the procedure")
 	textNoAdministrator = i18n.T("only an administrator of the district may migrate a case")
 	textOtherReaders    = i18n.T("the new version would change who may read the case")
 	textIsSuspended     = i18n.T("the case is suspended")
-	textAwaitsHead      = i18n.T("a correction waits for confirmation")
-	textWaitIsOver      = i18n.T("the requested documents have arrived; the case must move on first")
+	textAwaitsHead      = i18n.T("a correction to the case is waiting for confirmation")
+	textWaitIsOver      = i18n.T("the requested documents have arrived, so the case must first go on to its next step")
 )
 
 func textNotInForce(version int) i18n.Text {
@@ -447,13 +447,13 @@ func textNotInForce(version int) i18n.Text {
 }
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {
-	return i18n.T("in the new version, «%s» is of another kind and cannot be counted again", title)
+	return i18n.T("in the new version, the time limit «%s» is of a different kind, so its due date cannot be recalculated", title)
 }
 
 func textNewDuePassed(title i18n.Text) i18n.Text {
-	return i18n.T("under the new version, «%s» would have run out already", title)
+	return i18n.T("under the new version, the time limit «%s» would already have expired", title)
 }
 
 func textMovesAtOnce(title i18n.Text) i18n.Text {
-	return i18n.T("under the new version, «%s» would happen by itself at once", title)
+	return i18n.T("under the new version, the action «%s» would happen automatically as soon as the case migrates", title)
 }

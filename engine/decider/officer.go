@@ -263,7 +263,7 @@ func chosenAssignee(e *journal.Entry) string {
 var (
 	labelNextOfficer = i18n.T("Officer for the next step")
 
-	textNoNextStep = i18n.T("this move leads to no further step, so it cannot name an officer; leave the officer out")
+	textNoNextStep = i18n.T("this action leads to no further step, so you cannot choose an officer for the next step; leave the officer out")
 )
 
 func textBarredAssignee(officer string) casefile.ReasonFunc {
@@ -273,5 +273,5 @@ func textBarredAssignee(officer string) casefile.ReasonFunc {
 }
 
 func textOnlyHeadNamesOfficer(unit i18n.Text) i18n.Text {
-	return i18n.T("only the head of %s, or a head above, may name the officer there; leave the officer out", unit)
+	return i18n.T("only the head of %s, or of a unit above it, may choose an officer in that unit; leave the officer out", unit)
 }

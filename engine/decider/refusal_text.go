@@ -28,13 +28,13 @@ var (
 	textSuspended        = i18n.T("the case is suspended; resume it first")
 	textUnclaimed        = i18n.T("nobody has claimed the case, so there is nothing to release")
 	textNoReceiver       = i18n.T("there is no other unit to forward the case to")
-	textNoLastTransition = i18n.T("there is no recent move to take back, or the case has changed since")
-	textBinding          = i18n.T("the last move issued a document, sent a request to another office or stated when the applicant came, so it cannot be taken back")
-	textReorganised      = i18n.T("the unit or post that made the move has changed, so the move cannot be taken back")
-	textTooLate          = i18n.T("a move can only be taken back within ten minutes")
-	textHeadOnly         = i18n.T("only the head of the holding unit, or of a unit above it, may assign the case")
+	textNoLastTransition = i18n.T("there is no recent action to undo, or the case has changed since that action")
+	textBinding          = i18n.T("the last action cannot be undone, because it issued a document, sent a request to another office or recorded when the applicant came")
+	textReorganised      = i18n.T("the action cannot be undone, because the unit or post of the officer who took it has changed")
+	textTooLate          = i18n.T("an action can be undone only within ten minutes")
+	textHeadOnly         = i18n.T("only the head of the assigned unit, or of a unit above it, may assign the case")
 	textMayNotNote       = i18n.T("only an officer with a role in this procedure may add a note")
-	textNoUnit           = i18n.T("this move does not send the case to a unit; leave the unit out")
+	textNoUnit           = i18n.T("this action does not send the case to a unit; leave the unit out")
 	textNotConcerned     = i18n.T("only an officer involved in the finding, or the head of a unit involved, may answer it")
 	textNoFinding        = i18n.T("the case has no such finding, or the finding no longer applies")
 	textMayNotErase      = i18n.T("only the head of the unit that holds the case, or held it last, may erase personal data")
@@ -43,17 +43,17 @@ var (
 
 // Reasons for refusing a correction.
 var (
-	textMayNotCorrect  = i18n.T("only the unit that received the case, or its holder, may ask for this correction")
+	textMayNotCorrect  = i18n.T("only the unit that received the case, or the case's assignee, may ask for this correction")
 	textNothingPending = i18n.T("no correction is waiting to be confirmed")
 	textPending        = i18n.T("another correction is waiting to be confirmed; have it confirmed or withdraw it first")
-	textNoHead         = i18n.T("a head must confirm this correction, but neither the holding unit nor any above it has one; name one in the district file")
-	textNoOtherHead    = i18n.T("a head who did not ask for this opinion must confirm the correction, but neither the holding unit nor any above it has one; name one in the district file")
-	textOriginalVoided = i18n.T("the case that this one duplicates has been voided too; decline the request, so that the applicant keeps one")
+	textNoHead         = i18n.T("a head must confirm this correction, but neither the assigned unit nor any unit above it has a head; name a head in the district file")
+	textNoOtherHead    = i18n.T("this correction must be confirmed by a head who did not ask for the opinion, but neither the assigned unit nor any unit above it has such a head; name one in the district file")
+	textOriginalVoided = i18n.T("the case that this one duplicates has already been voided; decline the request to void this one, so that the applicant still has a case")
 	textStatedAhead    = i18n.T("the stated time must be in the past")
 	textVoided         = i18n.T("the case was voided; open a follow-up case if needed")
 	textNameWhat       = i18n.T("give the correct value or document")
-	textUnwitnessed    = i18n.T("this move needs a second person, who must sign in themselves; this service may not make it for them")
-	textOtherTask      = i18n.T("the task of this step is not one of this service's")
+	textUnwitnessed    = i18n.T("this action needs a second person, who must sign in personally; this service may not act for that person")
+	textOtherTask      = i18n.T("this service is not allowed to do the task of this step")
 	textWaitShrinks    = i18n.T("the time given to the applicant cannot be shortened")
 	textPromiseOver    = i18n.T("the date in the apology has passed or no longer applies, so it cannot be corrected; add a note instead")
 	textPromiseEarly   = i18n.T("the date in the apology cannot be corrected to one before the due date")
@@ -67,12 +67,12 @@ func textNotConfirmer(heads []string) casefile.ReasonFunc {
 		for _, head := range heads {
 			names = append(names, nameOf(head))
 		}
-		return i18n.T("this request is for %s to confirm", strings.Join(names, ", "))
+		return i18n.T("this correction is waiting for %s to confirm it", strings.Join(names, ", "))
 	}
 }
 
 func textNotCorrectable(what i18n.Text) i18n.Text {
-	return i18n.T("«%s» cannot be corrected here: the case does not have it, this correction does not take it, or a child case returned it and must correct it", what)
+	return i18n.T("«%s» cannot be corrected here: the case has no such value, this kind of correction does not cover it, or it came from a child case and must be corrected there", what)
 }
 
 func textUnchanged(what i18n.Text) i18n.Text {
@@ -80,21 +80,21 @@ func textUnchanged(what i18n.Text) i18n.Text {
 }
 
 func textWouldTrigger(transition i18n.Text) i18n.Text {
-	return i18n.T("this correction would trigger «%s» at once; use the moves of the procedure instead", transition)
+	return i18n.T("this correction would trigger «%s» at once; use the procedure's normal actions instead", transition)
 }
 
 func textNotMaker(officer string) casefile.ReasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.T("only %s, who made the move, may take it back", nameOf(officer))
+		return i18n.T("only %s, who took the action, may undo it", nameOf(officer))
 	}
 }
 
 func textRanOut(at time.Time) i18n.Text {
 	timer := at.Format("15:04")
-	return i18n.T("a time limit ran out at %s, after the move was made; taking it back would make the case late", timer)
+	return i18n.T("the action cannot be undone: a time limit has since run out, at %s, so undoing it would make the case late", timer)
 }
 
-var textEndingIsFinal = i18n.T("a move that ends a case cannot be taken back; if it was a mistake, ask to reopen the case")
+var textEndingIsFinal = i18n.T("an action that ends a case cannot be undone; if it was a mistake, ask to reopen the case")
 
 var textReopenToReissue = i18n.T("the case has ended; to reissue its result, first ask to reopen the case")
 
@@ -113,7 +113,7 @@ func textStale(c *casefile.Case) i18n.Text {
 }
 
 func textDisabled(event string) i18n.Text {
-	return i18n.T("«%s» is not available in this program", journal.BuiltinTitle(event))
+	return i18n.T("the action «%s» is disabled in this application", journal.BuiltinTitle(event))
 }
 
 func textAutomatic(trans *procedure.Transition) i18n.Text {
@@ -121,7 +121,7 @@ func textAutomatic(trans *procedure.Transition) i18n.Text {
 }
 
 func textNoSuchTransition(m *procedure.Machine, c *casefile.Case, event string) i18n.Text {
-	return i18n.T("there is no move «%s» in «%s»", event, m.State(c.State).Title)
+	return i18n.T("there is no action «%s» in the state «%s»", event, m.State(c.State).Title)
 }
 
 // textFinal says why the last move is final. The case does not remember which move that was, so the reason is
@@ -130,7 +130,7 @@ func textFinal(m *procedure.Machine) i18n.Text {
 	forbidsTakeBack := func(trans *procedure.Transition) bool { return trans.NoTakeBack }
 	for _, state := range m.States {
 		if slices.ContainsFunc(state.Transitions, forbidsTakeBack) {
-			return i18n.T("the last move was final at once, so it cannot be taken back")
+			return i18n.T("the last action is final, and cannot be undone")
 		}
 	}
 	return textBinding
@@ -144,7 +144,7 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 		case role != nil:
 			titles = append(titles, role.Title)
 		case actor == procedure.ByAssignee:
-			titles = append(titles, i18n.T("the holder of the case"))
+			titles = append(titles, i18n.T("the case's assignee"))
 		case actor == procedure.ByApplicant:
 			titles = append(titles, i18n.T("the applicant"))
 		case actor == procedure.ByParent:
@@ -154,7 +154,7 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 		}
 	}
 
-	return i18n.T("this person may not make this move; it is for: %s", i18n.Join(titles, ", "))
+	return i18n.T("this person may not take this action; it can be taken by: %s", i18n.Join(titles, ", "))
 }
 
 // textSeparation names the earlier move, or the opening, that bars its maker from this one.
@@ -165,7 +165,7 @@ func textSeparation(m *procedure.Machine, earlier casefile.Action) casefile.Reas
 	}
 
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.T("%s did «%s» in this case, so someone else must make this move", nameOf(earlier.Person), title)
+		return i18n.T("%s did «%s» in this case, so someone else must take this action", nameOf(earlier.Person), title)
 	}
 }
 
@@ -178,7 +178,7 @@ func textMissing(titles ...i18n.Text) i18n.Text {
 }
 
 func textNotNeeded(what i18n.Text) i18n.Text {
-	return i18n.T("this move does not accept «%s»", what)
+	return i18n.T("this action does not accept «%s»", what)
 }
 
 func textGivenTwice(what i18n.Text) i18n.Text {
@@ -261,7 +261,7 @@ func textPromiseNotAfterDue(what i18n.Text, due string) i18n.Text {
 // textBadAmount says how far a move may extend a timer. allowed is nil if it may not.
 func textBadAmount(timer i18n.Text, allowed *procedure.Extension) i18n.Text {
 	if allowed == nil {
-		return i18n.T("this move does not extend «%s»", timer)
+		return i18n.T("this action does not extend the time limit «%s»", timer)
 	}
 	return i18n.T("«%s» may be extended by at most %s", timer, allowed.Limit.Text())
 }
@@ -283,11 +283,11 @@ func textExtensionTooLate(timer i18n.Text) i18n.Text {
 }
 
 func textNoDueToExtend(timer i18n.Text) i18n.Text {
-	return i18n.T("«%s» is paused or runs past the calendar, so it has no due date; give an amount instead of a date", timer)
+	return i18n.T("«%s» has no due date, because it is paused or ends after the calendar's last day; give a length of time instead of a date", timer)
 }
 
 func textTimerInactive(timer i18n.Text) i18n.Text {
-	return i18n.T("timer «%s» is not active", timer)
+	return i18n.T("the time limit «%s» is not active", timer)
 }
 
 func textGuardFalse(trans *procedure.Transition) i18n.Text {

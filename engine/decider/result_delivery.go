@@ -46,7 +46,7 @@ func (d *env) checkAddress(needs ...[]procedure.Need) error {
 		return nil
 	}
 
-	reason := i18n.T("the result is to be posted; enter the address, or choose another delivery")
+	reason := i18n.T("the result is to be sent by post; enter the address, or choose another delivery method")
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, procedure.Address), casefile.Missing)
 }
 
@@ -93,7 +93,7 @@ func (d *env) checkOnlineFile(name string) error {
 		return nil
 	}
 
-	reason := i18n.T("the applicant gets the result online; attach the file of «%s», or correct the delivery", d.titleOf(name))
+	reason := i18n.T("the applicant gets the result online; attach the file of «%s», or correct the delivery method", d.titleOf(name))
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, name), casefile.Missing)
 }
 

@@ -40,7 +40,7 @@ func (d *env) checkRepeatedRequest(way route) error {
 	for _, name := range d.c.Fold.Uploaded {
 		titles = append(titles, d.titleOf(name))
 	}
-	reason := i18n.T("%s; it can be repeated only for what the applicant has just sent: %s",
+	reason := i18n.T("%s; you can ask again only for documents that the applicant has just sent: %s",
 		textAtMost(way.transition), i18n.Join(titles, ", "))
 	return d.refuseAtMost(way.transition, reason)
 }

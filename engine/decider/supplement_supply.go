@@ -99,8 +99,8 @@ func (d *env) checkCompletesSupply() error {
 	return nil
 }
 
-var textWaitGoesOn = i18n.T("the case still waits for documents; state when the applicant came only with the last of them")
+var textWaitGoesOn = i18n.T("documents are still missing; enter the time at which the applicant came only when you record the last missing document")
 
 func textTakesNoReceipt(trans *procedure.Transition) i18n.Text {
-	return i18n.T("«%s» takes no time of receipt; only an officer who ends a wait for the applicant can state when they came. If the application itself came earlier, ask for a correction of its time of receipt", trans.Title)
+	return i18n.T("«%s» does not accept a time of receipt; an officer can enter when the applicant came only with an action that ends a wait for the applicant. If the application itself came earlier, ask for a correction of its time of receipt", trans.Title)
 }

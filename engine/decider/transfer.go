@@ -23,9 +23,9 @@ func obstacleToTransfer(m *procedure.Machine, org *organisation.View, c *casefil
 	case m.Confidential, c.Parent.Case != "":
 		return i18n.T("a confidential case or a child case cannot be transferred")
 	case c.Fold.HasResult, c.Fold.HasDecision, m.Settles(c.State):
-		return i18n.T("a case that has its result or its refusal cannot be transferred")
+		return i18n.T("a case cannot be transferred once it has a result or has been refused")
 	case org.Province() == "":
-		return i18n.T("this district names no province, so it cannot transfer a case")
+		return i18n.T("the case cannot be transferred, because this district's configuration names no province")
 	}
 	return i18n.Text{}
 }

@@ -16,8 +16,8 @@ import (
 // latest time to act; this one is the earliest.
 
 var (
-	textWaitBeyondCalendar = i18n.T("the waiting period must run out first; it ends after the calendar does, so ask an administrator to load a longer calendar")
-	textWaitShortened      = i18n.T("a move cannot shorten the waiting period; if the date is wrong, ask for a correction")
+	textWaitBeyondCalendar = i18n.T("the waiting period must run out first, but it ends after the calendar's last day; ask an administrator to load a longer calendar")
+	textWaitShortened      = i18n.T("an action cannot shorten the waiting period; if the date is wrong, ask for a correction")
 )
 
 // periodRuns reports whether the case is in a waiting period that must run out, and that has time left.
@@ -129,6 +129,6 @@ func (d *env) refuseEarly() error {
 	}
 
 	from := d.c.StepTimer.Due.Add(time.Minute - calendar.Tick).Truncate(time.Minute) // rounded up
-	reason := i18n.T("the waiting period must run out first; this move is possible from %s", d.minute(from))
+	reason := i18n.T("the waiting period must run out first; this action is possible from %s", d.minute(from))
 	return withUntil(d.refuse(casefile.CodeTimer, reason, sla.StepTimer), from)
 }

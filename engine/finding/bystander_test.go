@@ -71,7 +71,7 @@ func TestAnUnansweredRequestSaysIfItHadNoTimeLeft(t *testing.T) {
 
 		found := w.findings()
 		says := found[slices.IndexFunc(found, isOverdue)].Condition.EN
-		if strings.Contains(says, "used up before it arrived") != want || strings.Contains(says, "deadline") == want {
+		if strings.Contains(says, "already used up when this request arrived") != want || strings.Contains(says, "deadline") == want {
 			t.Errorf("with %d of 480 minutes used, the finding says: %s", used, says)
 		}
 	}

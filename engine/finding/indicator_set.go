@@ -185,7 +185,7 @@ func (c *checker) checkMeasures(path string, ids []string) {
 		case i < 0:
 			c.addError(path, "there is no manifestation «%s»; declare it under manifestations", id)
 		case c.data.Manifestations[i].Measured == indicator.Never:
-			c.addError(path, "«%s» is declared as never measurable; change its measured key, or remove it here", id)
+			c.addError(path, "«%s» is declared as never measurable, so an indicator cannot refer to it; change its «measured» key, or remove it from this indicator", id)
 		}
 	}
 }
@@ -196,7 +196,7 @@ func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 		c.addError(path+".reading", "specify a detector or a reading, not both")
 	}
 	if ind.Severity != "" {
-		c.addError(path+".severity", "a reading has no severity; remove it")
+		c.addError(path+".severity", "an indicator with a «reading» only counts, and cannot have a severity; remove the severity")
 	}
 
 	if placeholderPattern.MatchString(ind.Message.String()) {
@@ -237,7 +237,7 @@ func (c *checker) checkManifestations() {
 		}
 
 		if m.Measured != indicator.Fully && m.Measured != indicator.Partly && m.Measured != indicator.Never {
-			c.addError(path+".measured", "write fully, partly or never")
+			c.addError(path+".measured", "«measured» must be fully, partly or never")
 		}
 	}
 }

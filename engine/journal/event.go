@@ -151,7 +151,7 @@ var builtinTitles = map[string]i18n.Text{
 	EventHandBack:        i18n.T("Hand back a document"),
 	EventNote:            i18n.T("Note"),
 	EventResume:          i18n.T("of_case::Resume"),
-	EventTakeBack:        i18n.T("Take back the last move"),
+	EventTakeBack:        i18n.T("Undo the last action"),
 	EventErase:           i18n.T("Erase personal data"),
 	EventAnswer:          i18n.T("Answer a finding"),
 	EventRequestAsk:      i18n.T("Ask an office"),
@@ -166,10 +166,10 @@ var builtinTitles = map[string]i18n.Text{
 	EventRemind:          i18n.T("Send a reminder"),
 	EventAsk:             i18n.T("Ask for an explanation"),
 	EventExplain:         i18n.T("Give an explanation"),
-	EventAcceptAnswer:    i18n.T("Accept an answer"),
-	EventReturnAnswer:    i18n.T("Return an answer"),
-	EventRule:            i18n.T("Rule on a period"),
-	EventAdmit:           i18n.T("Admit a reader"),
+	EventAcceptAnswer:    i18n.T("Accept an explanation"),
+	EventReturnAnswer:    i18n.T("Ask for a new explanation"),
+	EventRule:            i18n.T("Rule on time spent"),
+	EventAdmit:           i18n.T("Grant an officer access"),
 	EventExclude:         i18n.T("Exclude an officer"),
 }
 

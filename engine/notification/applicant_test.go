@@ -84,7 +84,7 @@ func TestApplicantGetsCorrectionWhenResultIsWithdrawn(t *testing.T) {
 	c.Act(id, "grant", "chi")
 	first := c.expect(10*time.Minute, "applicant:result")[0]
 	c.correct(id, engine.Reopen, "chi")
-	c.wantOnCase(id, "is not informed of the state of the case", "was about the result")
+	c.wantOnCase(id, "has not been notified of the state of the case", "was about the result")
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0],
 		"rút lại thông báo trước về kết quả", "đang được giải quyết (đính chính)", "Ngày hẹn trả kết quả là")
 	c.wantOnCase(id, "was sent a notification of the state of the case")
@@ -146,7 +146,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.expect(10*time.Minute, "applicant:supplement")
 	c.correct(id, engine.Correct, "an", "phone", "Nobody, nobody@home.example")
 	c.expect(25*time.Hour, "")
-	c.wantOnCase(id, "is not informed of the office's request", "their address was refused at")
+	c.wantOnCase(id, "has not been notified of the office's request", "their address was refused at")
 	if a := c.alert("notification_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
@@ -160,7 +160,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	c.correct(id, engine.Correct, "an", "phone", "Mai <mai@home.example>")
 	c.expect(10*time.Minute, "")
 	c.correct(id, engine.Correct, "an", "phone", "mai2@home.example")
-	c.wantOnCase(id, "is not informed of the office's request")
+	c.wantOnCase(id, "has not been notified of the office's request")
 	c.expect(10*time.Minute, "applicant:supplement")
 	if items, err := c.Store.Items(t.Context(), "", ""); err != nil || strings.Contains(fmt.Sprintf("%s %s", ItemsText(items), c.log), "home.example") {
 		t.Errorf("an address was copied: %v", err)
@@ -218,7 +218,7 @@ func TestAfterARestoreEachOpenCaseGetsItsStatusOnce(t *testing.T) {
 	c.City = OpenCity(t, engine.Config{Store: copied, Plugins: []engine.Plugin{notification.New(notification.Config{Mail: c.Outbox})}})
 	c.OpenWithContact(citizen)
 	c.expect(20*time.Minute, "")
-	c.wantOnCase(signed, "is not informed")
+	c.wantOnCase(signed, "has not been notified")
 	if preview, err := admin.For(c.Operator()).Approval(ctx); err != nil || preview.Messages != 1 {
 		t.Errorf("the approval announces %+v, %v", preview, err)
 	}
@@ -307,7 +307,7 @@ func TestARejectedMessageDoesNotBlockTheNext(t *testing.T) {
 	c.expect(10*time.Minute, "")
 	c.Act(id, "pass", "an")
 	c.expect(10*time.Minute, "")
-	c.wantOnCase(id, "is not informed of the new date", "was refused at")
+	c.wantOnCase(id, "has not been notified of the new date", "was refused at")
 	c.Act(id, "sign", "chi")
 	if c.expect(10*time.Minute, "applicant:result"); c.Rejected != 1 || c.alert("notification_rejected").What != "" {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, c.alert("notification_rejected"))
@@ -393,7 +393,7 @@ func TestADeferredNotificationIsShownFromItsFirstFailure(t *testing.T) {
 	if a := c.alert("notifications"); a.Left < 23*time.Hour || a.Left >= 24*time.Hour {
 		t.Errorf("the alert is %+v", a)
 	}
-	withoutSender(t, c.Store).wantOnCase(id, "is not informed of the office's request")
+	withoutSender(t, c.Store).wantOnCase(id, "has not been notified of the office's request")
 	if c.expect(24*time.Hour, ""); !c.alert("notifications").IsDue() {
 		t.Errorf("after a day the alert is %+v", c.alert("notifications"))
 	}

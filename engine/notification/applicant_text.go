@@ -75,9 +75,9 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	// Only a case that has a promised date gets this topic. PromisedBefore is nil if no receipt had a date, or if the
 	// latest has this one.
 	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
-		return p.Tr("has a date for its result: ") + a.DueInWords(*a.progress.Promised)
+		return p.Tr("has a due date for its result: ") + a.DueInWords(*a.progress.Promised)
 	case topic == view.TopicNewDate:
-		return p.Tr("has a new date: ") + a.DueInWords(*a.progress.Promised)
+		return p.Tr("has a new due date: ") + a.DueInWords(*a.progress.Promised)
 
 	// The topic that remains is TopicResult: the case has ended, or its result awaits collection.
 	case a.File.Ended():

@@ -38,12 +38,12 @@ func (n loginNotification) notification(lang i18n.Lang) outbound.Notification {
 		detail = p.Tr("You are recorded as away from %s to %s. In that time %s may act and sign for you.",
 			n.zone.FormatDate(n.from), n.zone.FormatDate(n.to), n.substitute)
 	case len(n.units) > 0:
-		subject = p.Tr("An administrator gave themselves more power")
+		subject = p.Tr("An administrator gave themselves more permissions")
 		detail = p.Tr("They have a new role, or the powers of a head, in: %s. The history of changes has the details.",
 			strings.Join(n.units, "; "))
 	case n.login != "":
 		subject = p.Tr("Your login or e-mail address was changed")
-		detail = p.Tr("This goes to the address that you had before. Your login then: ") + n.login + "."
+		detail = p.Tr("This message was sent to your previous address. Your previous login: ") + n.login + "."
 	}
 
 	p.Line("%s", p.Tr("Hello %s,\n", n.name))

@@ -63,7 +63,7 @@ func (c *checker) checkCode(code string) {
 func (c *checker) checkClasses(classes []string) {
 	for i, class := range classes {
 		if strings.Trim(class, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
-			c.addError("classes."+strconv.Itoa(i), "class «%s» may contain only lower-case letters, digits and _; write it as the procedures declare it", class)
+			c.addError("classes."+strconv.Itoa(i), "the district's class «%s» may contain only lower-case letters, digits and _; write it as the procedures declare it", class)
 		}
 	}
 }
@@ -136,7 +136,7 @@ func (c *checker) checkUnit(unit *Unit) {
 		c.unknown(path+".parent", i18n.T("unit"), unit.Parent)
 	}
 	if c.isInCycle(unit) {
-		c.addError(path+".parent", "unit «%s» is its own superior; correct parent", unit.ID)
+		c.addError(path+".parent", "unit «%s» is its own ancestor in the tree of units; correct its parent key", unit.ID)
 	}
 
 	for _, old := range unit.Succeeds {

@@ -58,18 +58,18 @@ const wholePart = "*"
 // they are no part of their own. A procedure without a version has its version in base, which may be nil.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
-		{i18n.T("the district's title"), ""}:      f.Title,
-		{i18n.T("the office's code"), ""}:         f.Code,
-		{i18n.T("the district's province"), ""}:   f.Province,
-		{i18n.T("the standard of the wards"), ""}: f.Wards,
-		{i18n.T("the calendar"), ""}:              f.Calendar,
-		{i18n.T("the working hours"), ""}:         f.Sessions,
+		{i18n.T("the district's title"), ""}:              f.Title,
+		{i18n.T("the office's code"), ""}:                 f.Code,
+		{i18n.T("the district's province"), ""}:           f.Province,
+		{i18n.T("the wards' standard configuration"), ""}: f.Wards,
+		{i18n.T("the calendar"), ""}:                      f.Calendar,
+		{i18n.T("the working hours"), ""}:                 f.Sessions,
 	}
 	for _, closure := range f.Closures {
 		all[part{i18n.T("the closure on %s", closure.Date), ""}] = closure
 	}
 	for _, day := range f.Worked {
-		all[part{i18n.T("the worked day %s", day.Date), ""}] = day
+		all[part{i18n.T("the make-up working day %s", day.Date), ""}] = day
 	}
 	for _, leave := range f.Leave {
 		all[part{i18n.T("the leave of «%s»", leave.Officer), leave.key()}] = leave

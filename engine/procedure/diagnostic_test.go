@@ -58,7 +58,7 @@ func TestCompileReportsInvalidTopLevelKeys(t *testing.T) {
 		{"an empty definition lacks everything", func(d *Definition) { *d = Definition{} }, `
 C04 language [language] [1]
 C04 legal.basis [legal.basis] [a list of legal provisions]
-C04 open [open] [an open move with by, and with to or choose]
+C04 open [open] [an opening transition that has the key by, and either to or choose]
 C04 procedure [procedure] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]
 C04 roles [roles] [at least one role]
 C04 states [states] [1 to 64 states]

@@ -8,7 +8,7 @@ import (
 
 func TestDiagnosticTextFormatsArgumentsInBothLanguages(t *testing.T) {
 	f := Diagnostic{Code: "C28", Path: "states.sign.transitions.send_back", Args: []string{"draft → sign → draft"}}
-	english := "the loop «draft → sign → draft» has no sends_back, at_most or wait; mark the return with sends_back, or limit it with at_most"
+	english := "a case could go round the loop «draft → sign → draft» unchecked, because the loop has no sends_back, at_most or waiting state; mark the transition that goes back with sends_back, or limit it with at_most"
 	if got, want := f.Text().EN, english; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

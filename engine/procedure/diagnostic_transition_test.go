@@ -31,7 +31,7 @@ func TestCompileReportsInvalidStates(t *testing.T) {
 		{
 			"a warning of words",
 			func(d *Definition) { d.stateDef("collect").WarnAt = []sla.Warning{{Percent: 50}} },
-			`C04 states.collect.warn_at [warn_at] [a limit to warn about]`,
+			`C04 states.collect.warn_at [warn_at] [a due date to warn about; this state or timer has none]`,
 		},
 		{
 			"a class that is not declared",
@@ -59,12 +59,12 @@ func TestCompileReportsInvalidStates(t *testing.T) {
 		{
 			"a share of months",
 			func(d *Definition) { d.Timers[1].WarnAt = []sla.Warning{{Percent: 50}} },
-			`C04 timers.whole.warn_at [warn_at] [1% to 100%, and not with months, years, same day or until]`,
+			`C04 timers.whole.warn_at [warn_at] [a percentage from 1% to 100%, and a time limit that does not use months, years, same day or until]`,
 		},
 		{
 			"a share of 101 percent",
 			func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 101 },
-			`C04 timers.legal.warn_at.1 [warn_at] [1% to 100%, and not with months, years, same day or until]`,
+			`C04 timers.legal.warn_at.1 [warn_at] [a percentage from 1% to 100%, and a time limit that does not use months, years, same day or until]`,
 		},
 		{"a warning of another kind", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("3 working days").Limit }, ""},
 		{"a warning that is no amount", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("same day").Limit },
@@ -109,10 +109,10 @@ C08 states.consult`},
 			func(d *Definition) { d.Open.By = []string{"one_stop", "holder"} },
 			`C04 open.by.2 [holder] [a role, applicant or parent]`,
 		},
-		{"an opening that leads nowhere", func(d *Definition) { d.Open.To = "" }, `C04 open.to [to] [an open move with by, and with to or choose]`},
+		{"an opening that leads nowhere", func(d *Definition) { d.Open.To = "" }, `C04 open.to [to] [an opening transition that has the key by, and either to or choose]`},
 		{"an opening with a branch that stays", func(d *Definition) {
 			d.Open.To, d.Open.Choose = "", []BranchDef{{When: "data.remote", To: "check"}, {}}
-		}, `C04 open.choose.2 [to] [an open move with by, and with to or choose]`},
+		}, `C04 open.choose.2 [to] [an opening transition that has the key by, and either to or choose]`},
 		{"expiry without a limit", func(d *Definition) {
 			d.stateDef("collect").Transitions = append(d.stateDef("collect").Transitions, TransitionDef{
 				Event: "uncollected",
@@ -140,7 +140,7 @@ C08 states.consult`},
 		{
 			"an extension with a cut-off",
 			func(d *Definition) { d.transitionDef("check", "extend").Extends[1].Limit = lim("2 days cut-off 15:00") },
-			`C04 states.check.transitions.extend.extends.visit [extends] [the same kind of unit as the limit, without a cut-off]`,
+			`C04 states.check.transitions.extend.extends.visit [extends] [an extension in the same kind of unit as the time limit, without a cut-off]`,
 		},
 		{"an extension twice", func(d *Definition) { d.transitionDef("check", "extend").Extends[1].Timer = "legal" }, `C10 states.check.transitions.extend.extends.legal`},
 		{"a suspension that leads on", func(d *Definition) { d.Everywhere[1].To = "withdrawn" }, `C27 everywhere.suspend`},
@@ -196,7 +196,7 @@ C33 states.check.transitions.apologise`},
 			for i := range 29 {
 				s.Transitions = append(s.Transitions, TransitionDef{Event: "x" + string(rune('a'+i%26)) + string(rune('a'+i/26)), Title: t2("x")})
 			}
-		}, `C04 states.sign.transitions [transitions] [at most 32 moves]`},
+		}, `C04 states.sign.transitions [transitions] [at most 32 transitions]`},
 	})
 }
 

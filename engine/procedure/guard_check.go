@@ -160,7 +160,7 @@ func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 		return
 	}
 	if timer := gc.c.def.timer(name); timer != nil && timer.IsPeriod {
-		gc.addError("C18", i18n.T("%s is no deadline, so it is never overdue, but it can be expired", name).String())
+		gc.addError("C18", i18n.T("timer %s only measures a period and has no due date, so it is never overdue; test expired instead", name).String())
 	}
 }
 

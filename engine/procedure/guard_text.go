@@ -127,11 +127,11 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 	case op == operators.LogicalOr:
 		return i18n.T("%s or %s", d.term(args[0], op), d.term(args[1], op))
 	case op == operators.LogicalNot && isClassTest(args[0]): // d.fact cannot negate a call such as "in"
-		return i18n.T("the locality is not of the class “%s”", d.class(operands(args[0])[0]))
+		return i18n.T("the district is not of the class “%s”", d.class(operands(args[0])[0]))
 	case op == operators.LogicalNot:
 		return d.fact(args[0], false)
 	case op == operators.In && isIdent(args[1], "classes"):
-		return i18n.T("the locality is of the class “%s”", d.class(args[0]))
+		return i18n.T("the district is of the class “%s”", d.class(args[0]))
 	case op == operators.In && isIdent(args[1], "outcomes"):
 		return i18n.T("a child case is %s", d.outcome(args[0]))
 	case slices.Contains(comparisons, op):

@@ -8,7 +8,7 @@ import (
 
 // keywords holds the display names of outcomes and of the keywords of procedure files.
 var keywords = map[string]i18n.Text{
-	"holder":             i18n.T("the holder"),
+	"holder":             i18n.T("the assignee"),
 	"applicant":          i18n.T("the applicant"),
 	"parent":             i18n.T("the parent case"),
 	"program":            i18n.T("a program"),

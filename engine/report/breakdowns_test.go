@@ -127,7 +127,7 @@ func TestBottleneckCountsOnlyOverrunOfLateCases(t *testing.T) {
 	if diff := cmp.Diff(want, april.Bottlenecks); diff != "" {
 		t.Errorf("bottlenecks of April (-want +got):\n%s", diff)
 	}
-	wantText(t, april, "Bottleneck: Sign (Permit), 68 h of excess", "Desk 24 steps, no case made late")
+	wantText(t, april, "Bottleneck: Sign (Permit), 68 h of overrun", "Desk 24 steps done, without making any case late")
 
 	for _, period := range []view.Period{"2026-Q1", "2026-Q2"} {
 		if doc := overviewIn(c, "ward", period); fmt.Sprint(doc.Praised) != "[desk]" {

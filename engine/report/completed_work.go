@@ -142,7 +142,7 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	work := newWork(c, visit.Machine)
 	work.Step = new(visit.Step)
 	work.Duty = orNull(visit.State.Duty.In(c.Lang))
-	work.Did = i18n.T("Held, but not finished").In(c.Lang)
+	work.Did = i18n.T("Assigned, but not finished").In(c.Lang)
 	work.Held = part.Held.Seconds()
 	work.Overrun = part.Overrun.Seconds()
 

@@ -112,7 +112,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	// Some of the districts may lack what the query names. Only if all do is the query wrong.
 	if !filtersMatch {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
-		return Report{}, errs.New(errs.ErrInvalid, "no district has «%s»", asked).About(errs.NounUnit)
+		return Report{}, errs.New(errs.ErrInvalid, "no district has a unit, role or procedure that matches «%s»", asked).About(errs.NounUnit)
 	}
 
 	doc.AsOf, err = call.Read.AsOf(ctx, call.Within)

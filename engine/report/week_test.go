@@ -125,7 +125,7 @@ func TestOverviewSeparatesCurrentAssigneeFromAttributedTime(t *testing.T) {
 	if held := c.FindCases("ward", view.Query{Unit: "desk", Report: view.ReportFilter{Pending: true}}); len(held) != 1 {
 		t.Errorf("the list behind the desk's figure has %d cases", len(held))
 	}
-	wantText(t, doc, "Total · 0/2 0.0% 0/2 0.0% 1 · 154 h", "Bottleneck: Check", "whose time: binh (Desk) 100%")
+	wantText(t, doc, "Total · 0/2 0.0% 0/2 0.0% 1 · 154 h", "Bottleneck: Check", "share of the delay: binh (Desk) 100%")
 }
 
 func TestAnOfficersRowNeedsTheRightToTheirWorkLog(t *testing.T) {

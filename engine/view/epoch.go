@@ -58,7 +58,7 @@ func (e Epoch) HasLeft() bool { return configlog.Cause(e.Cause) == configlog.Lef
 var epochCauses = map[configlog.Cause]i18n.Text{
 	configlog.Restored:   i18n.T("the database was restored from a backup"),
 	configlog.Promoted:   i18n.T("a standby has replaced the database server"),
-	configlog.FailedOver: i18n.T("a standby that lagged has replaced the database server"),
+	configlog.FailedOver: i18n.T("a standby that lacked the latest data has replaced the database server"),
 	configlog.Shrunk:     i18n.T("the database was rolled back"),
 	configlog.Declared:   i18n.T("the operator has declared a possible loss of data"),
 }
@@ -69,11 +69,11 @@ func (e Epoch) Message() i18n.Text {
 	at := FormatTime(e.At, e.Zone)
 	switch {
 	case e.HasLeft():
-		return i18n.T("the district moved to another database at %s, and can only be read here", at)
+		return i18n.T("the district was relocated to another database at %s, and is read-only here", at)
 	case e.IsReopened():
-		return i18n.T("the move was called off, and the district is open here again; whatever was done in another database from %s to %s is lost", since, at)
+		return i18n.T("the relocation was cancelled, and the district is open here again; any work done in the other database from %s to %s is lost", since, at)
 	case !e.IsLoss(): // besides leaving, the only cause that loses nothing is joining
-		return i18n.T("the district arrived from another database at %s", at)
+		return i18n.T("the district was relocated here from another database at %s", at)
 	}
 
 	// The period that a failover loses may last only seconds, so these times include the seconds.

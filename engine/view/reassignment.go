@@ -26,17 +26,17 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 	moved := p.Cases(len(r.Moved))
 	switch {
 	case len(r.Moved)+len(r.Refused) == 0:
-		return i18n.T("%s holds no case to reassign.", from).In(lang)
+		return i18n.T("%s has no cases to reassign.", from).In(lang)
 	case len(r.Moved) == 0:
-		return i18n.T("No case of %s can go to %s.", from, to).In(lang)
+		return i18n.T("None of the cases of %s can be reassigned to %s.", from, to).In(lang)
 	case r.DryRun:
-		return i18n.T("%s of %s will go to %s.", moved, from, to).In(lang)
+		return i18n.T("%s of %s will be reassigned to %s.", moved, from, to).In(lang)
 	}
-	return i18n.T("%s of %s went to %s.", moved, from, to).In(lang)
+	return i18n.T("Reassigned %s of %s to %s.", moved, from, to).In(lang)
 }
 
 // Caveat says what a reassignment leaves as it is. It does not depend on whether there are
 // confidential cases, or it would reveal them.
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
-	return i18n.T("Due dates do not change, and earlier delays do not count against the new holder. Confidential cases that the leader may not see are not reassigned.").In(lang)
+	return i18n.T("Due dates do not change, and earlier delays are not charged to the new assignee. Confidential cases that the leader may not see are not reassigned.").In(lang)
 }

@@ -19,7 +19,7 @@ type Sample struct {
 // Message describes the draw in a sentence.
 func (s *Sample) Message() i18n.Text {
 	cases := i18n.T("%d {case|cases}", s.Among)
-	return i18n.T("Drawn from %s with the seed %q, up to entry %s", cases, s.Seed, formatPositions(s.UpTo))
+	return i18n.T("Random sample from %s, drawn with the seed %q, up to log entry %s", cases, s.Seed, formatPositions(s.UpTo))
 }
 
 // formatPositions writes positions in logs as "north:120,south:95".

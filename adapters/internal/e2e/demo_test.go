@@ -112,7 +112,7 @@ func testDemoRoles(t *testing.T, site string) {
 	for _, role := range []struct{ button, officer, page, text string }{
 		{"Open this case", "Trần Văn Sang", "cases", "Trần Thị Mai"},
 		{"The state machine", "Nguyễn Đức Anh", "procedures", "is the bottleneck"},
-		{"The proof of a due date", "Trần Văn Sang", "cases", "Time limits"},
+		{"How a due date is calculated", "Trần Văn Sang", "cases", "Time limits"},
 		{"A citizen sent from ward to ward", "Trần Quang Hùng", "cases", "Related cases"},
 		{"One catalogue in all wards", "Trần Khánh Linh", "coverage", "procedures are identical in all"},
 		{"An auditor’s replay", "Lý Minh Khuê", "cases", "Hash of this entry"},
@@ -144,8 +144,8 @@ func testDemoRoles(t *testing.T, site string) {
 		t.Error("the holder is offered their own role")
 	}
 
-	choose("The proof of a due date")
-	if strings.Contains(b.Eval(`document.body.textContent`), "which was extended") {
+	choose("How a due date is calculated")
+	if strings.Contains(b.Eval(`document.body.textContent`), "so it was extended with the case") {
 		t.Error("the proof takes a return to a step for an extension")
 	}
 

@@ -33,7 +33,7 @@ func (l List) Read(b []byte) (*Book, error) {
 	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
 	switch {
 	case strings.ContainsRune(start, 0): // some other binary format
-		return nil, i18n.NewError("the file is not a list; export it again as .xlsx or .csv")
+		return nil, i18n.NewError("the file cannot be read as a table; export it again as .xlsx or .csv")
 	// This is the XML format of Excel 2003. A web page that Excel has saved may name the same namespace.
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
 		!strings.Contains(start, "<html"):

@@ -241,7 +241,7 @@ func TestHostileFilesYieldResultOrReadableError(t *testing.T) {
 		"a line without end":   {repeat(";", 20<<20), large},
 		"tables in tables":     {repeat("<table><tr><td>", 1e5), damaged},
 		"another archive":      {zipOf(t, nil), "the file is not a spreadsheet; save it as .xlsx or .csv"},
-		"a picture":            {"\x89PNG\r\n\x1a\n\x00\x00", "the file is not a list; export it again as .xlsx or .csv"},
+		"a picture":            {"\x89PNG\r\n\x1a\n\x00\x00", "the file cannot be read as a table; export it again as .xlsx or .csv"},
 		"cells over all rows": {
 			"<table>" + repeat("<td rowspan=9999999 colspan=9999999>x", 1000) + repeat("<tr><td>", 2e5) + "</table>",
 			repeat("x\n", 1+2e5),

@@ -14,8 +14,8 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 		statement string // selects a damaged row
 		why       i18n.Text
 	}{
-		{sqlWrongSweep, i18n.T("its timers would not fire on time, so it could stay off the overdue list («cases.sweep_at»)")},
-		{sqlWrongSummary, i18n.T("case lists have the case, but it has no journal")},
+		{sqlWrongSweep, i18n.T("the case's timers are scheduled for the wrong time («cases.sweep_at»), so the case could be missing from the overdue list")},
+		{sqlWrongSummary, i18n.T("the case appears in case lists, but has no journal")},
 		{sqlWrongTally, wrongTotals()},
 		{sqlWrongEpoch, InvalidColumn("district.epoch_at")},
 		{sqlWrongItem, InvalidColumn("item.district")},
@@ -40,7 +40,7 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 
 // wrongTotals describes counts or totals that are not the sums of the summaries.
 func wrongTotals() i18n.Text {
-	return i18n.T("the totals for overviews do not add up to the cases in the lists")
+	return i18n.T("the stored totals for the overview do not match the cases in the case lists")
 }
 
 // AlteredSchema returns the error for a table, an index or a trigger that the program's migrations do not explain.

@@ -23,7 +23,7 @@ func DistrictID(district string) int64 {
 
 // InvalidColumn returns the message for a column that holds a value no store writes.
 func InvalidColumn(column string) i18n.Text {
-	return i18n.T("«%s» holds an impossible value", column)
+	return i18n.T("the column «%s» contains an invalid value", column)
 }
 
 // ID scans a column of ids; NULL becomes uuid.Nil. A bad value sets Invalid instead of failing the
@@ -157,7 +157,7 @@ func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
 	// One statement has read both tables, so a case that has entries without a row has lost it. Here and below, only
 	// the first damage of a case is kept.
 	if loaded.Case == uuid.Nil && loaded.Damage == nil {
-		why := i18n.T("the case has a journal, but its row is lost")
+		why := i18n.T("the case has a journal, but its row in the table of cases is missing")
 		loaded.Damage = &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
 	}
 

@@ -107,7 +107,7 @@ func chargesOfCases(t *testing.T, operator *engine.Client, period view.Period) m
 		must(t, err)
 		for _, row := range detail.Breakdown.Steps {
 			for _, charge := range row.Charges {
-				if charge.Party.Request == nil { // a request counts in its own account
+				if charge.Party.Request == nil { // a request counts charged in that request's own time breakdown
 					charges[partyOf(charge.Party)] += charge.Seconds
 				}
 			}

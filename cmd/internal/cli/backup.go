@@ -57,7 +57,7 @@ func (a *App) backup(
 ) (result backup.Result, err error) {
 	switch {
 	case IsPostgres(to):
-		return backup.Result{}, BadInput("a backup is written to a file; to put one into PostgreSQL, use motcua restore FILE")
+		return backup.Result{}, BadInput("a backup can be written only to a file; to load a backup into PostgreSQL, use motcua restore FILE")
 	case isMalformedAddress(to): // a mistyped database address may hold a password, and must not become a file name
 		return backup.Result{}, openError(to, Create, store.ErrInvalid)
 	}

@@ -45,7 +45,7 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 	// Opening for writing would mix the foreign -wal into the file for good. A reader changes nothing, so it is let
 	// through, although what it reads may be such a mixture.
 	if mode != ReadOnly && HasForeignWAL(db) {
-		message := i18n.T("%q was replaced, and the -wal file next to it belongs to the earlier database", db)
+		message := i18n.T("the database file %q was replaced, but the -wal file next to it belongs to the earlier database", db)
 		return nil, &ExitError{Status: StatusFailed, Message: message, Cause: store.ErrCorrupt}
 	}
 
@@ -103,7 +103,7 @@ func CheckNotTruncated(db string) error {
 	if !info.Mode().IsRegular() || info.Size() > 0 {
 		return nil
 	}
-	return BadInput("%q is an empty file, as a failed copy leaves it; copy it again, or restore a backup with motcua restore FILE. For a new installation, run motcua migrate", Redact(db))
+	return BadInput("%q is an empty file, perhaps because a copy failed; copy it again, or restore a backup with motcua restore FILE. For a new installation, run motcua migrate", Redact(db))
 }
 
 func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
@@ -191,7 +191,7 @@ func openError(db string, mode OpenMode, err error) error {
 		return incompatibleError(name, edition)
 	}
 	if external, ok := errors.AsType[*store.ExternalCasesError](err); ok {
-		return BadInput("%q was not upgraded, because it holds external cases, which this version no longer stores (cases: %d, lists: %d). The upgrade removes these copies for good, with their personal data; journals, registers and seals stay. Keep a backup made with motcua 0.4.0 if you need them, and confirm with motcua migrate --remove-external-cases",
+		return BadInput("%q was not upgraded, because it holds copies of cases from an external system, which this version no longer stores (cases: %d, lists: %d). The upgrade removes these copies permanently, with their personal data; journals, configuration logs and checkpoints are kept. Keep a backup made with motcua 0.4.0 if you need them, and confirm with motcua migrate --remove-external-cases",
 			name, external.Cases, external.Lists)
 	}
 
@@ -209,7 +209,7 @@ func openError(db string, mode OpenMode, err error) error {
 	case errors.Is(err, sqlite.ErrForAudit):
 		return BadInput("%q is an audit copy without personal values, and is read-only", name)
 	case errors.Is(err, store.ErrNotVirtual):
-		return BadInput("%q already contains data on the real clock; a virtual clock needs a new database", name)
+		return BadInput("%q already contains data that was recorded with the real clock; a virtual clock needs a new database", name)
 	case errors.Is(err, store.ErrInvalid):
 		return BadInput("%q is not a valid URL; expected one like postgres://motcua@localhost/motcua", name)
 	case errors.Is(err, store.ErrNewer):

@@ -208,7 +208,7 @@ func checkOverwritable(name string) error {
 	case databaseStart.Match(start):
 		return BadInput("%q is a database or a backup, so it was not overwritten; choose another name", name)
 	case checkpointStart.Match(start):
-		return BadInput("%q is a seal, so it was not overwritten; choose another name", name)
+		return BadInput("%q is a checkpoint, so it was not overwritten; choose another name", name)
 	case proof != nil && string(proof[1]) != auditview.ProofFormat:
 		return BadInput("%q is a proof from another release of motcua, so it was not overwritten; choose another name with --out", name)
 	}

@@ -116,7 +116,7 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	// XES groups its events into cases itself, so a case column would have no effect. Only the CSV reader checks that
 	// a column of starts exists.
 	if format == XES && r.CaseColumn != "" {
-		return AnalysisPage{}, i18n.NewError("--case-column is for CSV and OCEL")
+		return AnalysisPage{}, i18n.NewError("--case-column applies only to CSV and OCEL logs, and this log is XES; omit the flag")
 	}
 	if format != CSV && opts.Start != "" {
 		return AnalysisPage{}, i18n.NewError("only a CSV log can have a start column")
@@ -216,5 +216,5 @@ func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Forma
 		unknown[i] = strconv.Quote(key)
 	}
 	present := strings.Join(log.Keys(), ", ")
-	return i18n.NewError("events have no key %s; the log has: %s", strings.Join(unknown, ", "), present)
+	return i18n.NewError("no event has the attribute %s; the log has these attributes: %s", strings.Join(unknown, ", "), present)
 }

@@ -59,7 +59,7 @@ func (t *figuresPrinter) log() {
 	t.caveats()
 
 	t.Line("")
-	t.summary(t.Tr("First to last event, days"), figures.Duration, 1)
+	t.summary(t.Tr("Case duration (first to last event), days"), figures.Duration, 1)
 	t.summary(t.Tr("Longest wait in a case, days"), figures.Idle, 1)
 	if due := figures.Due; due != nil {
 		lateShare := t.Percent(int64(due.Late), int64(due.Cases))
@@ -87,12 +87,12 @@ func (t *figuresPrinter) caveats() {
 	}
 
 	note(figures.Orphans, "events outside any case, not counted")
-	note(figures.LeftOut, "events of other transitions, not counted")
+	note(figures.LeftOut, "events with other lifecycle transitions, not counted")
 	note(figures.OutsideCalendar, "events outside the calendar's years, with unknown working time (choose another --calendar)")
 
 	if figures.Ties > 0 {
 		t.Line("  %s: %d (%s); %s", t.Tr("events with the same time as the previous one"), figures.Ties,
-			t.Printer.Cases(figures.CasesWithTies), t.Tr("only the file shows their order"))
+			t.Printer.Cases(figures.CasesWithTies), t.Tr("their order is taken from the file"))
 	}
 	if figures.OutOfOrder > 0 {
 		order := t.Tr("sorted by time")
@@ -102,7 +102,7 @@ func (t *figuresPrinter) caveats() {
 		case figures.IsNewestFirst:
 			order = t.Tr("the file lists the newest event first, so it is read backwards")
 		}
-		t.Line("  %s: %d; %s", t.Tr("cases not in time order in the file"), figures.OutOfOrder, order)
+		t.Line("  %s: %d; %s", t.Tr("cases whose events are not in time order in the file"), figures.OutOfOrder, order)
 	}
 }
 
@@ -137,7 +137,7 @@ func (t *figuresPrinter) repetition() {
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
 		t.Line("  %6d  %s%s", x.Cases, x.Activity,
-			textIf(loops[x.Activity] > 0, t.Tr(" (%d back to back)", loops[x.Activity])))
+			textIf(loops[x.Activity] > 0, t.Tr(" (in %d, repeated immediately)", loops[x.Activity])))
 	})
 }
 
@@ -195,7 +195,7 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 	})
 	t.histogram(t.Tr("longest A,B,A,B run per case, in visits"), stats.Longest)
 
-	t.Line("  %s: %d", t.Tr("Directed handover pairs"), len(stats.Pairs))
+	t.Line("  %s: %d", t.Tr("Handovers by pair of units (from → to)"), len(stats.Pairs))
 	printTop(t, stats.Pairs, func(pair HandoverPair) {
 		share := t.Percent(int64(pair.Count), int64(stats.Handovers))
 		t.Line("  %6d %7s  %s → %s", pair.Count, share, t.name(pair.From), t.name(pair.To))

@@ -129,7 +129,7 @@ func TestHostileCSVIsRefused(t *testing.T) {
 		{"an endless cell", &repeat{head: "case:concept:name,a\n1,\"", unit: "x", n: 1 << 30}, "line 2, column 1: a line is longer than 131072 bytes"},
 		{"an endless header", &repeat{unit: "x,", n: 1 << 30}, "line 1, column 1: a line is longer"},
 		{"too much to hold", scattered, "the log needs more than 1048576 bytes"},
-		{"too long a case", strings.NewReader("case:concept:name,a\n" + many[:1<<18]), "a trace is longer than 524288 bytes"},
+		{"too long a case", strings.NewReader("case:concept:name,a\n" + many[:1<<18]), "one case (trace) in the log is longer than 524288 bytes"},
 		{"cut off", bytes.NewReader(packed(t, strings.NewReader("case:concept:name,a\n"+many[:1<<15]))[:90]), "the compressed file is truncated"},
 	} {
 		_, _, err := openAll(c.in, "log.csv", Options{Limits: small})

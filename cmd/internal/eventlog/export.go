@@ -133,7 +133,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 		_, entry, err := journal.DecodeEntry(rec.Bytes)
 		if err != nil {
 			// DecodeEntry sees only the bytes, so the case and the entry are named here. An error of Apply names both.
-			why := i18n.T("it cannot be read: %v", err)
+			why := i18n.T("the journal entry cannot be decoded: %v", err)
 			return nil, readError(&store.CorruptError{District: row.District, Case: row.Case, Seq: rec.Seq, Why: why})
 		}
 		if err := casefile.Apply(current, &entry); err != nil {
@@ -406,17 +406,17 @@ var systemActivities = map[string]i18n.Text{
 	journal.EventParentExtended:     i18n.T("Extended by the parent case"),
 	journal.EventChildNotified:      i18n.T("Child case notified"),
 	string(journal.Supplied):        i18n.T("Documents complete"),
-	string(journal.NotTaken):        i18n.T("Automatic move not taken"),
+	string(journal.NotTaken):        i18n.T("Automatic transition not taken"),
 	string(journal.AdvanceWarning):  i18n.T("Due soon"),
 	string(journal.Reminder):        i18n.T("Reminder: still overdue"),
 	string(journal.Overdue):         i18n.T("Overdue"),
 	string(journal.PromiseAhead):    i18n.T("Promised date is near"),
 	string(journal.PromiseBroken):   i18n.T("Promised date missed"),
 	string(journal.WaitOver):        i18n.T("Waiting period ended"),
-	string(journal.TargetMissed):    i18n.T("District's limit missed"),
+	string(journal.TargetMissed):    i18n.T("District's target missed"),
 	string(journal.Flagged):         i18n.T("Flagged for review"),
-	string(journal.Retracted):       i18n.T("Earlier record cancelled"),
-	string(journal.RefusedByPolicy): i18n.T("Return refused"),
+	string(journal.Retracted):       i18n.T("Earlier deadline event retracted"),
+	string(journal.RefusedByPolicy): i18n.T("Return refused by the loop policy"),
 	string(journal.Reorganised):     i18n.T("Organisation changed"),
 	string(journal.Migrated):        i18n.T("Migrated to another version"),
 	string(journal.Recomputed):      i18n.T("Due dates recalculated"),

@@ -193,11 +193,11 @@ func wrapError(cause error, label i18n.Text) *Error {
 func errNotUTF8() *Error { return newError("the text is not UTF-8") }
 
 func errRead(cause error) *Error {
-	return wrapError(cause, i18n.T("cannot read further"))
+	return wrapError(cause, i18n.T("cannot read the rest of the file"))
 }
 
 func errTraceTooLong(limit int) *Error {
-	return newError("a trace is longer than %d bytes", limit)
+	return newError("one case (trace) in the log is longer than %d bytes", limit)
 }
 
 func errLogTooLarge(limit int64) *Error {

@@ -189,7 +189,7 @@ func (r *mappingReader) root(node ast.Node) {
 		}
 		hasVersion = true
 		if r.scalar(value, key) != "1" {
-			r.addError(key, "the version must be 1")
+			r.addError(key, "the version in «mapping» must be 1")
 		}
 	})
 
@@ -207,7 +207,7 @@ func (r *mappingReader) setting(key string, node ast.Node) {
 		if offset, ok := calendar.ParseOffset(r.scalar(node, key)); ok {
 			r.m.Offset = &offset
 		} else {
-			r.addError(key, "write it as \"+01:00\"")
+			r.addError(key, `write the UTC offset like "+01:00"`)
 		}
 	case "dates":
 		if order, ok := ParseDateOrder(r.scalar(node, key)); ok {
@@ -381,7 +381,7 @@ func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 	})
 
 	if len(rule.From) == 0 {
-		r.addError(path, "from is missing")
+		r.addError(path, "the key «from» is missing")
 	}
 	if rule.As != "" && rule.Match == nil {
 		r.addError(path, "«as» requires «match»")

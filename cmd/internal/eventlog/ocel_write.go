@@ -191,7 +191,7 @@ func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]o
 		kind := ocelKinds[attr.Kind]
 		// A list or a container has no OCEL kind. An attribute of another kind may still have nested attributes.
 		if kind == "" || len(attr.Children) > 0 {
-			return nil, newError("OCEL cannot hold %q, which is a list", attr.Key)
+			return nil, newError("cannot write the attribute %q in OCEL, because its value is a list", attr.Key)
 		}
 
 		key := toValidUTF8(attr.Key)

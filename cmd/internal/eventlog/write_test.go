@@ -241,11 +241,11 @@ func TestWritersRejectIncompleteTraces(t *testing.T) {
 	at := Attribute{Key: "time:timestamp", Kind: Date, Text: "2020-01-01T00:00:00Z"}
 	id, name := Attribute{Key: "concept:name", Text: "1"}, Attribute{Key: "concept:name", Text: "look"}
 	for want, trace := range map[string]*Trace{
-		"case 1 has no concept:name":                {},
-		`event 1 of case "1" has no concept:name`:   {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{at}}}},
-		`event 2 of case "1" has no time:timestamp`: {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{name, at}}, {Attrs: []Attribute{name}}}},
-		`OCEL cannot hold "l", which is a list`:     {Attrs: []Attribute{id, {Key: "l", Kind: List}}},
-		`OCEL cannot hold "s", which is a list`: {
+		"case 1 has no concept:name":                                          {},
+		`event 1 of case "1" has no concept:name`:                             {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{at}}}},
+		`event 2 of case "1" has no time:timestamp`:                           {Attrs: []Attribute{id}, Events: []Event{{Attrs: []Attribute{name, at}}, {Attrs: []Attribute{name}}}},
+		`cannot write the attribute "l" in OCEL, because its value is a list`: {Attrs: []Attribute{id, {Key: "l", Kind: List}}},
+		`cannot write the attribute "s" in OCEL, because its value is a list`: {
 			Attrs:  []Attribute{id},
 			Events: []Event{{Attrs: []Attribute{name, at, {Key: "s", Children: []Attribute{name}}}}},
 		},
@@ -254,7 +254,7 @@ func TestWritersRejectIncompleteTraces(t *testing.T) {
 		if err == nil || err.Error() != want {
 			t.Errorf("OCEL: %v, want %s", err, want)
 		}
-		if err := newXESWriter(io.Discard).Write(trace); (err != nil) != !strings.HasPrefix(want, "OCEL") {
+		if err := newXESWriter(io.Discard).Write(trace); (err != nil) != !strings.Contains(want, "in OCEL") {
 			t.Errorf("XES: %v, want %s", err, want)
 		}
 	}

@@ -151,7 +151,7 @@ func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) e
 	if hasOwn || command == "" {
 		return nil
 	}
-	return cli.BadInput("this database was set up anew, but %q has backups of the same district from another database, so case numbers could be issued twice. Check --db, or move this database away and restore the newest backup:\n  %s\nIf you do want a new set-up, name another folder with --backups.", folder, command)
+	return cli.BadInput("this database was newly set up, but %q has backups of the same district from another database, so case numbers could be issued twice. Check --db, or move this database away and restore the newest backup:\n  %s\nIf you do want a new set-up, name another folder with --backups.", folder, command)
 }
 
 // AdviseOfDamage adds the way out to an error which says that the SQLite file db is corrupt. It returns other errors
@@ -174,7 +174,7 @@ func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 	}
 	// A backup was probably copied over the database while the -wal of the old one was still there. SQLite mixes them.
 	if cli.HasForeignWAL(db) {
-		return i18n.T("The file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
+		return i18n.T("The database file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
 	}
 
 	// The command is advice to follow, so it must not name a backup that is unreadable or empty. CheckNoBackups counts
@@ -188,7 +188,7 @@ func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 	if command == "" { // the operator may keep a backup elsewhere, and fills in its name
 		command = `motcua restore FILE --db "` + db + `"`
 	}
-	return i18n.T("If --db is right, move that file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s", command)
+	return i18n.T("If --db is right, move the damaged database file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s", command)
 }
 
 // restoreCommand returns the command that restores into db the nightly backup with the latest content among those that

@@ -106,7 +106,7 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]admi
 			return nil, err
 		}
 
-		remedy := i18n.T("It has not been renewed automatically. Ask the operator to check that the certificate authority can reach port 443 of the server, and then to open a page.")
+		remedy := i18n.T("The certificate has not been renewed automatically. Ask the operator to check that the certificate authority can reach port 443 of the server, and then to open any page to trigger the renewal.")
 		return certificateAlert(pair.Leaf.NotAfter, replaceBy(pair.Leaf), remedy), nil
 	}
 }
@@ -115,6 +115,6 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]admi
 // desk must then install the new one.
 func (a *authority) alerts(context.Context) ([]adminview.Alert, error) {
 	replaceableFrom := a.root.NotAfter.Add(-leafLifetime) // see openAuthority
-	remedy := i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each desk must then install the new certificate from /trust.")
+	remedy := i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each computer that uses motcua must then install the new certificate from /trust.")
 	return certificateAlert(a.root.NotAfter, replaceableFrom.AddDate(0, -1, 0), remedy), nil
 }

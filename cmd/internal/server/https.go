@@ -37,7 +37,7 @@ func (s *Settings) checkHTTPS() (diags []i18n.Text) {
 
 	// With ACME, HTTPS may be empty, and `motcua serve` then uses port 443. Off is no host and port, so it is refused.
 	if s.HTTPS != "" && !isHostPort(s.HTTPS) {
-		diag("--https must be an address like :8443, or off if there is no --acme")
+		diag("--https must be an address like :8443, or off; off cannot be used with --acme")
 	}
 	// A demo lets anyone sign in, so it must not serve other machines. --certificate is the other way to serve HTTPS,
 	// on --listen.
@@ -55,7 +55,7 @@ func (s *Settings) checkHTTPS() (diags []i18n.Text) {
 		return diags
 	}
 	if s.ACME != letsEncrypt && parseWebURL(s.ACME) == nil {
-		diag("--acme must be letsencrypt, or the URL of an authority's directory")
+		diag("--acme must be letsencrypt, or the ACME directory URL of a certificate authority")
 	}
 	// autocert gets certificates for DNS names, and refuses a name without a dot.
 	hasDomainName := hasPublicURL && net.ParseIP(public.Hostname()) == nil && strings.Contains(public.Hostname(), ".")
@@ -146,7 +146,7 @@ func siteOf(at netip.AddrPort) (string, error) {
 		address = OwnAddress()
 	}
 	if !address.IsValid() {
-		return "", i18n.NewError("this machine is on no network")
+		return "", i18n.NewError("this machine has no network address; connect it to a network")
 	}
 	return "https://" + strings.TrimSuffix(netip.AddrPortFrom(address, at.Port()).String(), ":443"), nil
 }

@@ -64,7 +64,7 @@ func (s *Settings) Notifications(site string) (config notification.Config, diags
 		gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret)
 		switch {
 		case gateway == nil: // only a missing or malformed secret gives no gateway
-			diag("--notification-gateway needs --notification-secret: whsec_ and a key in base64")
+			diag("--notification-gateway needs --notification-secret, written as whsec_ followed by a key in base64")
 		case err != nil:
 			diag("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
 		default:

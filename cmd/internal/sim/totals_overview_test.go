@@ -165,7 +165,7 @@ func checkWorkbook(w *world, ward string, sum report.DistrictCount, behind func(
 				w.fail("a figure of the periodic report is not a count of its rows: %q is %d in %v", column, n[column], line)
 			}
 		}
-		if n["Carried over"]+n["Received"] != n["Settled"]+n["Ended otherwise"]+n["Remaining"] {
+		if n["Carried over"]+n["Received"] != n["Resolved"]+n["Ended otherwise"]+n["Remaining"] {
 			w.fail("the periodic report does not balance: %v", line)
 		}
 	}

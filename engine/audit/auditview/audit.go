@@ -172,7 +172,7 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 func (l *Loss) Text() i18n.Text {
 	at := view.FormatTime(l.At, l.Zone)
 	districts := strings.Join(l.Districts, ", ")
-	return i18n.T("the restore of %s has lost sealed history of %s (journal entries: %d; register records: %d)",
+	return i18n.T("the restore of %s lost checkpointed history of %s (journal entries: %d; configuration log records: %d)",
 		at, districts, l.Entries, l.Records)
 }
 
@@ -310,7 +310,7 @@ func (d *Discrepancy) Text() i18n.Text {
 	case d.Case == "" && d.Seq == 0:
 		return i18n.T("district %s: %v", d.District, d.Message)
 	case d.Case == "":
-		return i18n.T("register of district %s, record %d: %v", d.District, d.Seq, d.Message)
+		return i18n.T("configuration log of district %s, record %d: %v", d.District, d.Seq, d.Message)
 	}
 	return i18n.T("case %s, entry %d: %v", cmp.Or(d.Number, d.Case), d.Seq, d.Message)
 }
@@ -331,7 +331,7 @@ func (v Audit) Claim() i18n.Text {
 // the last full stop, and the sentences that say how far that is proved.
 func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	proved = i18n.T("Consistent: every entry follows from the rules")
-	caveats = i18n.T("Without seals, a rewritten history cannot be ruled out.")
+	caveats = i18n.T("Without checkpoints, a rewritten history cannot be ruled out.")
 	if v.Checkpoints != nil {
 		proved = v.Checkpoints.proved()
 		caveats = v.Checkpoints.caveats()
@@ -344,12 +344,12 @@ func (v Audit) Assurance() (proved, caveats i18n.Text) {
 		if v.Checkpoints != nil {
 			caveats = i18n.Join([]i18n.Text{proved, caveats}, ". ")
 		}
-		missing := i18n.T("%d {document|documents} with no file here", v.MissingAttachments)
+		missing := i18n.T("%d {document|documents} whose file is not stored here", v.MissingAttachments)
 		proved = i18n.T("INCOMPLETE: %v. The rest is consistent", missing)
 	}
 
 	if v.InUse {
-		caveats = i18n.T("%v The database was in use, so stray rows were not checked; audit a copy for those.", caveats)
+		caveats = i18n.T("%v The database was in use, so the audit did not look for stray rows; to check for them, audit a copy.", caveats)
 	}
 	return proved, caveats
 }
@@ -368,18 +368,18 @@ func (v Audit) unacceptedLosses() i18n.Text {
 // proved says since when the seals show the history to be unchanged.
 func (c *CheckpointCover) proved() i18n.Text {
 	date := timetext.Format(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
-	checkpoints := i18n.T("%d {seal|seals}", c.Count)
+	checkpoints := i18n.T("%d {checkpoint|checkpoints}", c.Count)
 	claim := i18n.T("Unchanged since %s, according to %s", date, checkpoints)
 	// A copy of one ward looks like a copy from which the others were deleted. Only the auditor knows what was asked
 	// for, so the audit passes, but begins with what is missing.
 	if len(c.Absent) > 0 {
-		claim = i18n.T("PARTIAL: this copy lacks %s, of which there are seals. The rest is unchanged since %s, according to %s",
+		claim = i18n.T("PARTIAL: this copy lacks the districts %s, for which there are checkpoints. The rest is unchanged since %s, according to %s",
 			strings.Join(c.Absent, ", "), date, checkpoints)
 	}
 
 	parts := []i18n.Text{claim}
 	if c.Gone > 0 {
-		parts = append(parts, i18n.T(", except for %s lost in a restore", i18n.T("%d {sealed entry|sealed entries}", c.Gone)))
+		parts = append(parts, i18n.T(", except for %s lost in a restore", i18n.T("%d {checkpointed entry|checkpointed entries}", c.Gone)))
 	}
 	return i18n.Join(parts, "")
 }
@@ -387,15 +387,15 @@ func (c *CheckpointCover) proved() i18n.Text {
 // caveats says what the seals do not cover.
 func (c *CheckpointCover) caveats() i18n.Text {
 	gap := calendar.DurationText(time.Duration(c.LongestGapSeconds) * time.Second)
-	parts := []i18n.Text{i18n.T("Longest gap %s; %s.", gap, i18n.T("%d {entry is newer|entries are newer}", c.Newer))}
+	parts := []i18n.Text{i18n.T("Longest gap between checkpoints: %s; %s.", gap, i18n.T("%d {entry is|entries are} newer than the last checkpoint", c.Newer))}
 
 	if c.Unchecked > 0 {
 		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
-		parts = append(parts, i18n.T(" The restore broke the seal of %s before it, so a rewrite there cannot be ruled out.", entries))
+		parts = append(parts, i18n.T(" The restore invalidated the checkpoints for %s recorded before it, so a rewrite there cannot be ruled out.", entries))
 	}
 	if len(c.Uncheckpointed) > 0 {
 		uncheckpointed := strings.Join(c.Uncheckpointed, ", ")
-		parts = append(parts, i18n.T(" Without seals of %s, a rewritten history cannot be ruled out there.", uncheckpointed))
+		parts = append(parts, i18n.T(" There are no checkpoints for %s, so a rewritten history cannot be ruled out there.", uncheckpointed))
 	}
 	if c.Undated {
 		parts = append(parts, i18n.T(" The clock is virtual, so back-dating cannot be ruled out."))

@@ -137,8 +137,8 @@ func (c Body) Sign(secret []byte) (Signed, error) {
 var form = regexp.MustCompile(`^` + originPrefix + `([\w][\w-]*)\n(\d+)\n(\S+)\nregister (\d+) (\S+) (\S+)\nkey (\S+)\n\n— \S+ \S+\n$`)
 
 var (
-	errForm      = i18n.NewError("it is not a motcua seal, or it was not copied whole; the file must be UTF-8 text with nothing around the seals")
-	errSignature = i18n.NewError("the signature does not match what the seal says; if its lines were wrapped on the way, ask for it as an attachment")
+	errForm      = i18n.NewError("the text is not a motcua checkpoint, or was not copied completely; the file must be UTF-8 text that contains only checkpoints")
+	errSignature = i18n.NewError("the signature does not match the checkpoint's text; if its lines were wrapped in transit, ask for the checkpoint as an attachment")
 )
 
 // Parse reads exactly one seal and verifies its signature. The error is an [i18n.Error].
@@ -262,7 +262,7 @@ type Consistency struct{ Log, ConfigLog Hashes }
 // check failed.
 func (s Signed) Extends(last Signed, proof *Consistency) error {
 	if s.Key != last.Key {
-		return i18n.NewError("it is signed with another key")
+		return i18n.NewError("the checkpoint is signed with a different key from the earlier checkpoint")
 	}
 
 	proofs := cmp.Or(proof, &Consistency{})
@@ -271,15 +271,15 @@ func (s Signed) Extends(last Signed, proof *Consistency) error {
 		before, after tlog.Tree
 		proof         Hashes
 	}{
-		{i18n.T("the log"), last.Log, s.Log, proofs.Log},
-		{i18n.T("the register"), last.ConfigLog, s.ConfigLog, proofs.ConfigLog},
+		{i18n.T("the district log"), last.Log, s.Log, proofs.Log},
+		{i18n.T("the configuration log"), last.ConfigLog, s.ConfigLog, proofs.ConfigLog},
 	}
 
 	for _, tree := range trees {
 		before := tree.before
 		after := tree.after
 		if after.N < before.N {
-			return i18n.NewError("%v has shrunk from %d to %d", tree.name, before.N, after.N)
+			return i18n.NewError("%v has shrunk from %d to %d entries", tree.name, before.N, after.N)
 		}
 
 		// Any tree extends an empty one. A caller that has only the two seals passes no proof, and growth then cannot be

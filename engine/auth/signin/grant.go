@@ -490,7 +490,7 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 	if state.AwaitsApproval() {
 		return &errs.Error{
 			Kind:    ErrUnapproved,
-			Message: i18n.T("the database was restored or moved, and no administrator has approved it yet"),
+			Message: i18n.T("the database was restored or relocated, and no administrator has approved it yet"),
 			Hint:    i18n.T("keep the token, and try again later"),
 		}
 	}

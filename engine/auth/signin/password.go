@@ -225,7 +225,7 @@ func (a *Access) checkCredentials(
 	if needsFactor {
 		return "", &errs.Error{
 			Kind:    errs.ErrDenied,
-			Message: i18n.T("this post requires an authenticator code, but no authenticator has been set up"),
+			Message: i18n.T("your post requires a code from an authenticator app, but you have not set one up"),
 			Hint:    i18n.T("ask an administrator for a new link to set a password"),
 		}
 	}
@@ -420,7 +420,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 		if a.matchCode(invitation.factor, code, now) == 0 {
 			return view.Identity{}, &errs.Error{
 				Kind:    errs.ErrInvalid,
-				Message: i18n.T("the code is wrong"),
+				Message: i18n.T("the authenticator code is wrong"),
 				Hint:    i18n.T("scan the QR code with an authenticator app, and check the time on your phone"),
 			}
 		}

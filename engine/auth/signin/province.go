@@ -27,7 +27,7 @@ func (c *Client) newProvinceToken(
 			WithHint("ask the server's operator")
 	}
 	if !isOnlyForApplicants(&service) {
-		return authview.Token{}, errs.New(errs.ErrInvalid, "the token of a province can act only for applicants")
+		return authview.Token{}, errs.New(errs.ErrInvalid, "a token for a whole province can act only for applicants")
 	}
 
 	members, err := c.access.districtsOfProvince(ctx, service.Province)
@@ -36,7 +36,7 @@ func (c *Client) newProvinceToken(
 	}
 	switch {
 	case len(members) == 0:
-		return authview.Token{}, errs.New(errs.ErrInvalid, "no district names the province «%s»", service.Province)
+		return authview.Token{}, errs.New(errs.ErrInvalid, "no district belongs to the province «%s»", service.Province)
 	case keeper == "":
 		keeper = members[0]
 	case !slices.Contains(members, keeper):

@@ -72,7 +72,7 @@ func (c *Client) newServiceToken(
 	if service.ForHeads && !c.isOperator() {
 		return authview.Token{}, &errs.Error{
 			Kind:    errs.ErrDenied,
-			Message: i18n.T("an administrator cannot let a service act for heads"),
+			Message: i18n.T("an administrator cannot issue a token that lets a service act for heads of units"),
 			Hint:    i18n.T("ask the server's operator"),
 		}
 	}
@@ -132,7 +132,7 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 		}
 	}
 	if len(unknownTasks) > 0 {
-		return invalid("those procedures have no task «%s»", unknownTasks[0])
+		return invalid("none of the service's procedures has the task «%s»", unknownTasks[0])
 	}
 	return nil
 }
@@ -156,7 +156,7 @@ func (c *Client) checkNameForOperator(ctx context.Context, district, name string
 	for _, token := range tokens {
 		isByAdministrator := token.By.Officer != ""
 		if isByAdministrator && token.Service != nil && token.Service.Name == name {
-			message := i18n.T("an administrator has issued a token to a service of that name, and it is not revoked")
+			message := i18n.T("this service name is in use: an administrator has issued a token under it, and that token has not been revoked")
 			return errServiceNameTaken(message)
 		}
 	}

@@ -80,7 +80,7 @@ func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Cl
 func errSetupLinkSpent() error {
 	return &errs.Error{
 		Kind:    errs.ErrUnauthenticated,
-		Message: i18n.T("this set-up link has been used or has expired; only the link of the latest start is valid"),
+		Message: i18n.T("this set-up link has been used or has expired; only the link from the server's latest start is valid"),
 	}
 }
 
@@ -103,7 +103,7 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 	// The attempt and the link together determine the invitation's secret. The link may have been logged, so the
 	// attempt must be too long to guess.
 	if len(setup.Attempt) < 16 {
-		return "", &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the set-up names no attempt")}
+		return "", &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the id of the set-up attempt is missing or too short")}
 	}
 
 	// The second request of a double click waits here, and then finds the invitation of the first. With the lease alone
@@ -194,7 +194,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	if slices.ContainsFunc(leases, isRival) {
 		return release, &errs.Error{
 			Kind:    errs.ErrConflict,
-			Message: i18n.T("the set-up is being finished elsewhere; wait two minutes, then try again"),
+			Message: i18n.T("another request is already finishing the set-up; wait two minutes, then try again"),
 		}
 	}
 	return release, nil

@@ -32,13 +32,13 @@ func checkStrength(password string) error {
 	var diag i18n.Text
 	switch {
 	case !hasValidLength || len(distinct) < 5:
-		diag = i18n.T("a password must have at least 12 characters and must not just repeat a few")
+		diag = i18n.T("a password must have at least 12 characters, and must not just repeat a few characters")
 	case isCommon(password):
 		diag = i18n.T("this password is too common, and adding digits does not help")
 	default:
 		return nil
 	}
-	return &errs.Error{Kind: errs.ErrInvalid, Message: diag, Hint: i18n.T("use a few unrelated words")}
+	return &errs.Error{Kind: errs.ErrInvalid, Message: diag, Hint: i18n.T("choose a password made of a few unrelated words")}
 }
 
 // isCommon reports whether the letters of a password are no more than two common passwords or

@@ -21,7 +21,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 
 	left := calendar.DurationText(cal.Between(now, due))
 	if cal.DueDate(due) != cal.DateOf(now) { // on the same day, hours need no label
-		left = i18n.T("%s of work", left)
+		left = i18n.T("%s of working time", left)
 	}
 	return i18n.T("%s left", left)
 }

@@ -23,8 +23,8 @@ func TestTimeIsFormattedInEverydayWords(t *testing.T) {
 		{friday.Add(time.Second), "còn dưới 1 phút", "under 1 min left"},
 		{at(4, 9, 25), "còn 25 phút", "25 min left"},
 		{at(4, 10, 59), "còn 1 giờ 59 phút", "1 h 59 min left"},
-		{at(5, 0, 0), "còn 7 giờ", "7 h left"},                     // the end of Friday
-		{at(7, 17, 0), "còn 15 giờ làm việc", "15 h of work left"}, // Monday
+		{at(5, 0, 0), "còn 7 giờ", "7 h left"},                             // the end of Friday
+		{at(7, 17, 0), "còn 15 giờ làm việc", "15 h of working time left"}, // Monday
 		{at(3, 16, 30), "hết thời gian chờ", "time is up"},
 	} {
 		if got, want := timetext.TimeLeft(cal, c.due, friday), (i18n.Text{VI: c.vi, EN: c.en}); got != want {

@@ -108,11 +108,11 @@ func (a *Breakdown) termsOf(ruling *journal.Ruling) *journal.Ruling {
 func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	if 0 < seq && seq <= int64(len(h.Entries)) {
 		if ruling := h.Entries[seq-1].Ruling; ruling != nil && ruling.Revokes == 0 {
-			return &casefile.Refusal{Code: casefile.CodeFinal, Reason: i18n.T("that ruling has been revoked already")}
+			return &casefile.Refusal{Code: casefile.CodeFinal, Reason: i18n.T("that ruling on who is charged for the time has already been revoked")}
 		}
 	}
 
-	reason := i18n.T("that entry is no ruling, so it cannot be revoked")
+	reason := i18n.T("that entry is not a ruling, so it cannot be revoked")
 	return &casefile.Refusal{
 		Code:   casefile.CodeNeeds,
 		Reason: reason,
@@ -177,22 +177,22 @@ func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 	unit := org.UnitAt(party.Unit, a.history.Until)
 	switch {
 	case unit == nil:
-		return i18n.T("only the highest head may rule on the time of an outside body or of another district")
+		return i18n.T("only the highest head may decide who is charged for the time of an outside body or of another district")
 	case unit.Parent == "":
-		return i18n.T("this concerns the time of «%s», on which only its head may rule", unit.Title)
+		return i18n.T("this time belongs to «%s», so only that unit's head may decide who is charged for it", unit.Title)
 	}
 
 	// The heads above its successors rule for a dissolved unit, whatever its parent was.
 	inForce := org.At(a.history.Until)
 	if inForce.Unit(unit.ID) == nil {
-		return i18n.T("this concerns the time of «%s», on which only the head of a unit above it may rule", unit.Title)
+		return i18n.T("this time belongs to «%s», so only the head of a higher unit may decide who is charged for it", unit.Title)
 	}
-	return i18n.T("this concerns the time of «%s», on which only the head of «%s», or a higher head, may rule",
+	return i18n.T("this time belongs to «%s», so only the head of «%s», or a higher head, may decide who is charged for it",
 		unit.Title, inForce.Unit(unit.Parent).Title)
 }
 
 var (
-	textCoversNothing  = i18n.T("the period has no time to rule on: it lies outside the case, the case was waiting, or that officer did not hold it")
-	textRuleInRequest  = i18n.T("the case was waiting for a request then; make the ruling in that request, which is a case of its own")
+	textCoversNothing  = i18n.T("this period contains no time that a ruling can reassign: the case was not open, the case was waiting, or that officer did not hold it")
+	textRuleInRequest  = i18n.T("in that period the case was waiting for the answer to a request; make the ruling in the request's own case")
 	textReplacedUnread = i18n.T("the period begins in the voided case that this one replaces, whose journal cannot be read now")
 )

@@ -99,7 +99,7 @@ func TestTimelineShowsSameRequestHoursAsBreakdown(t *testing.T) {
 	if diff := cmp.Diff(want, picture.Lanes); diff != "" {
 		t.Errorf("lanes of the timeline (-want +got):\n%s", diff)
 	}
-	if picture.Heading != "The time was lost at: Prevention (brigade) 100%" {
+	if picture.Heading != "Delay charged to: Prevention (brigade) 100%" {
 		t.Errorf("the heading is %q", picture.Heading)
 	}
 }

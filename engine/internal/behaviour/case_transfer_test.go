@@ -488,7 +488,7 @@ func TestATransferredCaseCannotBeReceivedBeforeItsArrival(t *testing.T) {
 		}
 		wantRefusal := func() {
 			t.Helper()
-			if err := receivedAt("09:00"); err == nil || !strings.Contains(err.Error(), "counts here from its arrival") {
+			if err := receivedAt("09:00"); err == nil || !strings.Contains(err.Error(), "counts from its arrival in this district") {
 				t.Errorf("stating the first receipt = %v, want a refusal", err)
 			}
 		}

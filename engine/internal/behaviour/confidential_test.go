@@ -325,7 +325,7 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 }
 
 // isLogPosition reports whether a line of a reply shows a position in a log, or the hash of a log.
-var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerprint)\b|^document\.\d+\.ID \d+$|^As of|^Drawn from|^Fingerprint`).MatchString
+var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerprint)\b|^document\.\d+\.ID \d+$|^As of|^Random sample from|^Fingerprint`).MatchString
 
 // The accused, his chairman, the administrator, a later officer and a substitute.
 func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {

@@ -269,7 +269,7 @@ func TestDeploymentOverridesItsOwnScheduleWithAWarning(t *testing.T) {
 func TestDeploymentKeepsAScheduledRepeal(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Withdraw: true, On: April}))
-		d.start(d.files(2, 2), 2, "still withdrawn from 01/04/2026")
+		d.start(d.files(2, 2), 2, "will still be withdrawn on 01/04/2026")
 		d.start(d.files(3, 2), 2, "")
 
 		Must(d.T, d.city.Advance(d.Context(), Monday.AddDate(0, 1, 0)))
@@ -330,7 +330,7 @@ func TestDeploymentKeepsAnOmittedWorkedDayIfItsCalendarAllows(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			forEachKeeper(t, func(d *deployment) {
 				d.start(d.files(2, 1, worksNovember21...), 1, "")
-				d.start(d.files(3, 1), 1, "still worked by swap, although the file omits them: 2026-11-21")
+				d.start(d.files(3, 1), 1, "remain make-up working days, although the file omits them: 2026-11-21")
 				cal, err := d.city.InDistrict("borough").Calendar(d.Context(), "")
 				Must(d.T, err)
 				if cal.Hours(calendar.DateOf(2026, 11, 21)) == nil {

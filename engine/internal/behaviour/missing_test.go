@@ -291,7 +291,7 @@ func TestRequestHasNoTimeBreakdownWhileItsDistrictIsDown(t *testing.T) {
 		if breakdown := doc.Children[0].Breakdown; breakdown != nil {
 			t.Errorf("the request has %+v", breakdown)
 		}
-		if notes := strings.Join(doc.Breakdown.Notes, " "); !strings.Contains(notes, "some excess may be missing") {
+		if notes := strings.Join(doc.Breakdown.Notes, " "); !strings.Contains(notes, "some overruns may be missing") {
 			t.Errorf("the account says %q", notes)
 		}
 		if missing := doc.AsOf.Missing; len(missing) != 1 || missing[0].District != "police" {

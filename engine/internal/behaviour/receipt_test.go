@@ -114,7 +114,7 @@ func TestCaseMustBeVoidedIfItCannotMigrateToVersionAtReceipt(t *testing.T) {
 	adoptLicence(c, 2, march(9, 0), "stops: [collect]", "stops: [collect, ask]")
 	later := mustOpen(c, openLicence(3, march(9, 8)))
 	_, err := c.Do(t.Context(), later, because(engine.ReceivedEarlier, "binh", march(9, 9), engine.KeyStated, "2026-03-06T09:00"))
-	if RefusalCode(err) != "not_migrated" || !strings.Contains(err.Error(), "Void it") {
+	if RefusalCode(err) != "not_migrated" || !strings.Contains(err.Error(), "Void the case") {
 		t.Errorf("stated later: %v", err)
 	}
 
@@ -122,7 +122,7 @@ func TestCaseMustBeVoidedIfItCannotMigrateToVersionAtReceipt(t *testing.T) {
 	expect(c, "not_migrated", stated, because(engine.Decline, "binh", march(9, 10)))
 	declined, err := c.Do(t.Context(), stated, because(engine.Decline, "chi", march(9, 10)))
 	Must(t, err)
-	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || !strings.Contains(answer.Caveat, "void it") {
+	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || !strings.Contains(answer.Caveat, "void the case") {
 		t.Errorf("declined: %+v, %v", answer, err)
 	}
 	mustVoid(c, stated, march(9, 11))
@@ -199,7 +199,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 			t.Errorf("the first answer does not say %q: %+v", want, answer)
 		}
 	}
-	wantNotice("voided; to enter it again, name «HS-77»")
+	wantNotice("voided; to enter the application again, open a new case and link it to «HS-77»")
 	second := mustOpen(c, opening("HS-77", "HS-77", 4))
 	wantNotice("voided, and another case follows it")
 	wantReplay(opening("HS-77", "", 3), first)
@@ -285,12 +285,12 @@ func TestCaseShowsCaveatAboutItsProcedureVersion(t *testing.T) {
 	by := func(event string) engine.Opening {
 		return engine.Opening{Command: engine.Command{Event: event, Actor: "chi"}}
 	}
-	wantPreview(c, "", friday(), "Follows version 1", "until then the time limits count")
+	wantPreview(c, "", friday(), "Already follows version 1", "until this is confirmed, the time limits count")
 	confirmed, declined, ended := mustOpen(c, friday()), mustOpen(c, friday()), mustOpen(c, friday())
 	wantCaveat(c, neighbour, "")
-	wantCaveat(c, confirmed, "version 1 of the procedure only because of an earlier receipt, which")
+	wantCaveat(c, confirmed, "version 1 of the procedure only because an earlier time of receipt was entered, which")
 
-	wantPreview(c, confirmed, by(engine.Confirm), "only if this time is confirmed")
+	wantPreview(c, confirmed, by(engine.Confirm), "only if the stated time of receipt is confirmed")
 	c.MustDo(confirmed, engine.Confirm, "chi", march(9, 9))
 	wantCaveat(c, confirmed, "")
 

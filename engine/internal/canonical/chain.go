@@ -59,11 +59,11 @@ var columnTitles = map[string]i18n.Text{
 	"state":         i18n.T("the state"),
 	"due_at":        i18n.T("the due date"),
 	"late_at":       i18n.T("the time from which it is overdue"),
-	"late":          i18n.T("the mark «settled late»"),
-	"month":         i18n.T("the month of settlement"),
-	"settled_at":    i18n.T("the time of settlement"),
+	"late":          i18n.T("the flag «resolved late»"),
+	"month":         i18n.T("the month in which the case was resolved"),
+	"settled_at":    i18n.T("the time at which the case was resolved"),
 	"found":         i18n.T("the list of findings"),
-	"asked":         i18n.T("the list of those who owe an answer"),
+	"asked":         i18n.T("the list of people who must explain a finding"),
 	"follows":       i18n.T("the previous case"),
 	"hash":          i18n.T("the fingerprint"),
 	"rules_hash":    i18n.T("the rules hash of the procedure"),
@@ -71,16 +71,16 @@ var columnTitles = map[string]i18n.Text{
 	"kind":          i18n.T("the kind"),
 	"last_at":       i18n.T("the time of the last entry"),
 	"number":        i18n.T("the case number"),
-	"officer":       i18n.T("the holding officer"),
+	"officer":       i18n.T("the assigned officer"),
 	"outcome":       i18n.T("the outcome"),
 	"position":      i18n.T("the position in the log"),
 	"prev":          i18n.T("the fingerprint of the previous entry"),
 	"procedure":     i18n.T("the procedure"),
-	"register":      i18n.T("the position in the register"),
-	"register_size": i18n.T("the number of records in the register"),
+	"register":      i18n.T("the position in the configuration log"),
+	"register_size": i18n.T("the number of records in the configuration log"),
 	"secret":        i18n.T("the length of the secret"),
 	"seq":           i18n.T("the entry number"),
-	"unit":          i18n.T("the holding unit"),
+	"unit":          i18n.T("the assigned unit"),
 	"version":       i18n.T("the version"),
 	"wake":          i18n.T("the time of the next check"),
 	"texts_hash":    i18n.T("the texts hash of the procedure"),
@@ -88,7 +88,7 @@ var columnTitles = map[string]i18n.Text{
 
 // Unreadable returns the reason for stored bytes that cannot be decoded.
 func Unreadable(err error) i18n.Text {
-	return i18n.T("it cannot be read: %v", err)
+	return i18n.T("the journal entry cannot be decoded: %v", err)
 }
 
 // displayValue prepares a value for a message. A hash is shortened to its first 8 bytes, and a zero value that is not

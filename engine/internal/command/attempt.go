@@ -125,7 +125,7 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	return cmd, checkReceipt(cmd, machine, loaded.Calendar)
 }
 
-var ifMatchIsRequired = i18n.T("a program's answer must name the «etag» of the case that it read")
+var ifMatchIsRequired = i18n.T("a command from a program must include the «etag» of the case as the program last read it")
 
 // checkInForce returns an ErrInvalid if a version of a procedure takes effect only after today.
 func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) error {

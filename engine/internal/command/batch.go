@@ -34,7 +34,7 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 		return nil, err
 	}
 	if sub.isForOneCase() {
-		return nil, errs.New(errs.ErrInvalid, "several cases can share only a reason, an officer and a unit").
+		return nil, errs.New(errs.ErrInvalid, "a command for several cases accepts only a reason, an officer and a unit as input").
 			WithHint("send any other input to each case separately")
 	}
 

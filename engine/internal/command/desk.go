@@ -55,7 +55,7 @@ func (x executor) actAsOtherDesk(ctx context.Context, sub *submission, district 
 
 // The reasons for which a submission from another district's desk is refused.
 var (
-	onlyDeskOfProvince  = i18n.T("only a desk of the same province can receive for another district, and act on the cases that it took in")
+	onlyDeskOfProvince  = i18n.T("a desk can receive cases for another district only within the same province, and can then act only on the cases that it received")
 	notConfidential     = i18n.T("a case of a confidential procedure can be received only in its own district")
 	notAnApplication    = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
 	noEarlierTime       = i18n.T("only the district that handles the case can record an earlier time; leave that time empty, and tell that district's desk when the applicant came")
@@ -102,7 +102,7 @@ func (x executor) checkOtherDesk(
 	case statesTime: // an earlier receipt would shorten the time that the other district has for the case
 		return x.refuseOtherDesk(sub, noEarlierTime)
 	case hasKey: // any desk of the province could find out which keys are taken
-		return errs.New(errs.ErrInvalid, "a case that is received for another district cannot have a key").
+		return errs.New(errs.ErrInvalid, "a case that is received for another district cannot have an external key").
 			WithHint("leave out the key; a command id makes a retry safe")
 	}
 	return nil

@@ -90,9 +90,9 @@ type migrator struct {
 func (x *migrator) prepare(ctx context.Context) error {
 	switch {
 	case x.From < 1 || x.To < 1 || x.From == x.To:
-		return errs.New(errs.ErrInvalid, "two different versions are needed, numbered from 1")
+		return errs.New(errs.ErrInvalid, "a migration needs two different version numbers, each at least 1")
 	case strings.TrimSpace(x.Reason) == "":
-		return errs.New(errs.ErrInvalid, "the migration has no reason").
+		return errs.New(errs.ErrInvalid, "a reason for the migration is required").
 			WithHint("say what is wrong with the old version")
 	case len(x.Reason) > maxReasonBytes || !utf8.ValidString(x.Reason):
 		return errs.New(errs.ErrInvalid, "the reason is longer than 4 KB, or is not UTF-8")
@@ -127,7 +127,7 @@ func (x *migrator) authors(ctx context.Context, districts []string) ([]string, e
 		return nil, &errs.Error{
 			Kind:    errs.ErrInvalid,
 			Message: i18n.T("it is not clear which district «%s» belongs to", x.By),
-			Hint:    i18n.T("put their own district before the name, as in tinh:%s", x.By),
+			Hint:    i18n.T("put the person's district before the name, as in tinh:%s", x.By),
 		}
 	}
 

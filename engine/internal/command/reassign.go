@@ -54,7 +54,7 @@ func BeginReassignment(
 	}
 	findOfficer := func(typed string) (view.Person, error) {
 		if typed == "" {
-			return view.Person{}, errs.New(errs.ErrInvalid, "name who reassigns the cases, who holds them and who gets them")
+			return view.Person{}, errs.New(errs.ErrInvalid, "a reassignment must name the person who makes it, the current assignee and the new assignee")
 		}
 		id, err := call.Find.Resolve(ctx, errs.NounOfficer, district, "", typed)
 		if err != nil {
@@ -83,7 +83,7 @@ func BeginReassignment(
 		return snapshot.Scope{}, view.Reassignment{}, err
 	}
 	if from == to {
-		err := errs.New(errs.ErrInvalid, "the cases must go to somebody other than their holder")
+		err := errs.New(errs.ErrInvalid, "the new assignee must be different from the current assignee")
 		return snapshot.Scope{}, view.Reassignment{}, err
 	}
 

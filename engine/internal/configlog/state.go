@@ -249,7 +249,7 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 	case r.Prev != s.Head:
 		return canonical.Differs("prev", r.Prev, s.Head)
 	case r.At.Before(s.At):
-		return i18n.T("its time %s is earlier than that of the previous record, %s", s.Zone().Local(r.At), s.Zone().Local(s.At))
+		return i18n.T("the record's time, %s, is earlier than that of the previous record, %s", s.Zone().Local(r.At), s.Zone().Local(s.At))
 	}
 	return i18n.Text{}
 }

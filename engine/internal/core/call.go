@@ -64,7 +64,7 @@ func newCall(snap snapshot.Snapshot) *Call {
 func Begin(ctx context.Context, scope snapshot.Scope, mode Mode) (context.Context, *Call, error) {
 	isChange := mode == Change || mode == ChangeIgnoringClock
 	if isChange && scope.IsRewound() {
-		return ctx, nil, errs.New(errs.ErrInvalid, "a view of another time is read-only")
+		return ctx, nil, errs.New(errs.ErrInvalid, "nothing can be changed while you are viewing the data as of another time")
 	}
 
 	ctx = directory.WithConfigLogCache(ctx)

@@ -306,7 +306,7 @@ func overruledCalendar(file source.DistrictFile, local source.Lookup, base *cale
 	bringsUpdate := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
 	if namesAnother || bringsUpdate {
 		edition := CalendarEdition(*base)
-		note := i18n.T("calendar «%s» was adopted and stays in force; another calendar or edition must be adopted, too", edition)
+		note := i18n.T("calendar «%s» was adopted from the catalogue and stays in force; to use another calendar or edition, adopt it instead of naming it in this file", edition)
 		warning := file.Warning("calendar", note)
 		warning.Cause = CauseKept
 		warnings = append(warnings, warning)

@@ -139,7 +139,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 		return &errs.Error{
 			Kind:    errs.ErrDenied,
 			Message: i18n.T("this file changes who audits or administers %v, so it needs the right to load files there too", title),
-			Hint:    i18n.T("leave the units to which it delegates as they are, or ask an administrator of both districts to load the file"),
+			Hint:    i18n.T("do not change the units that audit or administer that district, or ask an administrator of both districts to load the file"),
 		}
 	}
 	return errmap.Wrap(o.err)

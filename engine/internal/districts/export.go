@@ -85,14 +85,14 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 				joinDates(closed)))
 		}
 		file.warnOfKept("closures", i18n.T(
-			"these days stay closed, although the file omits them: %s; to reopen a day, use the page Admin, or remove the day from a new export",
+			"these days stay closed, although the file omits them: %s; to reopen a day, use the Admin page, or remove the day from a new export",
 			joinDates(closed)))
 	}
 
 	for _, year := range file.addOmittedYears(current.Overrides.Announced, base) {
 		if isScheduled {
 			return file.refusal("announced", i18n.T(
-				"the file omits that the days off of %d are announced; add the year to the file, or schedule an edited export instead",
+				"the file does not list %d as a year whose days off are announced; add the year to the file, or schedule an edited export instead",
 				year))
 		}
 		file.warnOfKept("announced", i18n.T(
@@ -103,11 +103,11 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	if worked := file.addOmittedWorkedDays(current.Overrides.Worked, base); len(worked) > 0 {
 		if isScheduled {
 			return file.refusal("worked", i18n.T(
-				"the file omits days that are worked by swap: %s; add them to the file, or schedule an edited export instead",
+				"the file omits these make-up working days: %s; add them to the file, or schedule an edited export instead",
 				joinDates(worked)))
 		}
 		file.warnOfKept("worked", i18n.T(
-			"these days are still worked by swap, although the file omits them: %s; to remove a day, use the page Admin, or remove the day from a new export",
+			"these days remain make-up working days, although the file omits them: %s; to remove a day, use the Admin page, or remove the day from a new export",
 			joinDates(worked)))
 	}
 	return nil

@@ -89,7 +89,7 @@ func loginOwners(people map[string]organisation.Person) (map[string]string, erro
 			return nil, errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
 		}
 		if other, isID := people[login]; isID && other.Login == "" { // they sign in with their id
-			return nil, errLoginTaken(i18n.T("«%s» signs in as «%s»", cmp.Or(other.Name, login), login))
+			return nil, errLoginTaken(i18n.T("«%s» already signs in as «%s»", cmp.Or(other.Name, login), login))
 		}
 
 		if login != "" {

@@ -32,7 +32,7 @@ func (o *organisations) checkMemberRights(file *checkedFile) error {
 		if key != "" {
 			title := o.service.DistrictTitle(o.ctx, province)
 			return errs.New(errs.ErrDenied, "only an administrator of %v can change the key %s for its members", title, key).
-				WithHint("change only units and leave, in a new export of the file, or ask the province")
+				WithHint("export the file again and change only «units» and «leave», or ask the province's administrator")
 		}
 	}
 	return errmap.Wrap(o.err)

@@ -44,7 +44,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	// The date begins in the district's time zone, which a new district has only in the rehearsal.
 	plan.At = effect.After.LatestCalendar().Midnight(opts.On)
 	if !plan.At.After(now) {
-		return Loaded{}, errs.New(errs.ErrInvalid, "%s has already begun", opts.On.String()).
+		return Loaded{}, errs.New(errs.ErrInvalid, "a file cannot be scheduled for %s, because that day has already begun", opts.On.String()).
 			WithHint("load the file without a date")
 	}
 	plan.File = pinnedText(file.Text, opts.Offered)
@@ -371,7 +371,7 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil
 		return err
 	}
 	for _, plan := range damaged {
-		warning := i18n.T("the change scheduled for %s did not match the register and has been discarded; if it is still wanted, make it again", plan.Date())
+		warning := i18n.T("the change scheduled for %s did not match the configuration log and has been discarded; if it is still wanted, make it again", plan.Date())
 		loaded.warnOfPlan(&plan, warning)
 	}
 
@@ -472,9 +472,9 @@ func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 		return
 	}
 
-	outcome := i18n.T("the file will not overwrite the values of that change, but what it removes is still removed")
+	outcome := i18n.T("the file will not overwrite the values set by that change, but anything that the file removes will still be removed")
 	if plan.overrides(conflicts) {
-		outcome = i18n.T("from that date the file prevails")
+		outcome = i18n.T("from that date, the file's values apply")
 	}
 	warning := i18n.T("the file scheduled for %s and a change before that date both alter %v; %v",
 		plan.Date(), i18n.Join(fresh, ", "), outcome)

@@ -39,7 +39,7 @@ func (o Override) BlocksRepeal() bool { return o.Starting.Version == 0 }
 // names no flag or file.
 func (o Override) Refusal() i18n.Text {
 	if o.BlocksRepeal() {
-		return i18n.T("«%[1]v» is withdrawn from %[2]s in only some of these districts; put version %[3]d in force separately for those districts and for the others",
+		return i18n.T("«%[1]v» is withdrawn as of %[2]s in only some of these districts; put version %[3]d in force separately for those districts and for the others",
 			o.Title, o.Day, o.Version)
 	}
 	return i18n.T("version %[1]d of «%[2]v» is scheduled for %[3]s, but would never start, because version %[4]d has a higher number. To keep both changes, first make your change in a copy of version %[1]d too, and put that copy in force from %[3]s with a number above %[4]d. Then put version %[4]d in force. If the scheduled change is no longer wanted, withdraw version %[1]d instead",
@@ -129,7 +129,7 @@ func Running(adoptions []configlog.Adoption, at time.Time) (highest configlog.Ad
 
 // InheritedRepealText tells the author of an adoption that the new version ends with its procedure.
 func InheritedRepealText(version catalogue.Published, until time.Time, zone calendar.Zone) i18n.Text {
-	return i18n.T("«%[1]v» is still withdrawn from %[2]s, so version %[3]d ends then too; to cancel the withdrawal, put that version in force again once it is running",
+	return i18n.T("«%[1]v» will still be withdrawn on %[2]s, so version %[3]d ends then too; to cancel the withdrawal, put that version in force again after it has started",
 		version.Title, zone.FormatDate(zone.DateOf(until)), version.Version)
 }
 

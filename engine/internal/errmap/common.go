@@ -28,8 +28,8 @@ func NoDistrict(name string) *errs.Error {
 
 // Denied returns the ErrDenied for a missing right. what is the title of that right.
 func Denied(what i18n.Text) *errs.Error {
-	return errs.New(errs.ErrDenied, "you do not have this right here: %s", what).
-		WithHint("rights depend on your post; ask an administrator")
+	return errs.New(errs.ErrDenied, "you do not have this permission here: %s", what).
+		WithHint("permissions depend on your post; ask an administrator")
 }
 
 // NotVirtualError returns the ErrInvalid for a caller who gives a time although the store has a real clock.

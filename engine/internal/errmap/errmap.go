@@ -129,8 +129,8 @@ func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 
 // errLeft returns the error for a change in a district that has moved to another database.
 func errLeft(err error) *errs.Error {
-	return errs.New(errs.ErrConflict, "the district has moved to another database, and can only be read here").
-		WithHint("work on its new server; the file that moves it must be restored first").WithCause(err)
+	return errs.New(errs.ErrConflict, "the district has been relocated to another database, and is read-only here").
+		WithHint("use the district's new server; if this is the relocation file, restore it before you use it").WithCause(err)
 }
 
 // AsInvalid changes the kind of the ErrNotFound for an unknown name to ErrInvalid, in place, and returns err. Use

@@ -178,7 +178,7 @@ var notFound = map[errs.Noun]i18n.Msg{
 	errs.NounProcedure:  "no procedure «%s»",
 	errs.NounState:      "no state «%s»",
 	errs.NounCase:       "no case «%s»",
-	errs.NounTransition: "no move «%s»",
+	errs.NounTransition: "no transition «%s»",
 	errs.NounFinding:    "no finding «%s»",
 	errs.NounTimer:      "no time limit «%s»",
 	errs.NounDocument:   "no document «%s»",

@@ -10,7 +10,7 @@ import (
 )
 
 func TestLimitTextForApplicantsMentionsEachCutOffOnce(t *testing.T) {
-	const afterThree = "; a case received after 15:00 counts as the next day's"
+	const afterThree = "; a case received after 15:00 counts as received on the next day"
 	days := func(text string, cutOffHour int) procedure.GuardedLimit {
 		limit, err := calendar.ParseLimit(text + " working days")
 		if err != nil {

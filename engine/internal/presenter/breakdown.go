@@ -37,7 +37,7 @@ func (d *District) Party(p attribution.Party, at time.Time) view.Party {
 	case attribution.BacklogParty:
 		doc.Title = d.tr("party::Backlog on paper")
 	case attribution.ProcedureParty:
-		doc.Title = d.tr("party::The procedure's limits")
+		doc.Title = d.tr("party::The procedure's time limits")
 	}
 	return doc
 }

@@ -105,14 +105,14 @@ func (d *District) reasonText(span *attribution.Span) string {
 	case attribution.Ruled:
 		return d.tr("by a head's ruling")
 	case attribution.Unrecorded:
-		return d.tr("not on record at the time")
+		return d.tr("not recorded in the system at the time")
 	case attribution.Vacant:
-		return d.tr("nobody was there to do the work")
+		return d.tr("no officer was available")
 	case attribution.Leave:
-		return d.tr("its officer was on leave")
+		return d.tr("the unit's officer was on leave")
 	}
 	if span.ProlongsWait() {
-		return d.tr("it gave another office more time than the step allows")
+		return d.tr("the unit gave another office more time than the step allows")
 	}
 	return d.tr("no officer held the case")
 }
@@ -133,7 +133,7 @@ func (w breakdownWriter) rowNote(row *attribution.Row) string {
 	// A request passes all its excess on to the wait for it, whichever of its own limits it has missed.
 	if w.request == nil && w.shown.IsLate() && !w.shown.CountsTowardsLateness(row) {
 		sentences = append(sentences,
-			w.tr("The missed time limit was not running, so this excess is in no share of this case's delay."))
+			w.tr("This overrun does not count towards anyone's share of the delay, because the time limit that the case missed was not running during this step."))
 	}
 	return strings.Join(sentences, " ")
 }
@@ -142,13 +142,13 @@ func (w breakdownWriter) rowNote(row *attribution.Row) string {
 func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []string) {
 	if len(wait.Requests) > 1 {
 		sentences = append(sentences,
-			w.tr("The requests ran side by side, so the excess is the largest of theirs, divided in proportion."))
+			w.tr("The requests ran in parallel, so only the largest of their overruns counts. It is divided among them in proportion."))
 	}
 	if wait.Overrun == wait.Used {
-		sentences = append(sentences, w.tr("The excess is at most the time waited."))
+		sentences = append(sentences, w.tr("The overrun is capped at the time that the case waited."))
 	}
 	if wait.Overrun > wait.Used {
-		sentences = append(sentences, w.tr("The excess includes time from an earlier wait for the same request."))
+		sentences = append(sentences, w.tr("The overrun includes time from an earlier wait for the same request."))
 	}
 	return sentences
 }
@@ -157,18 +157,18 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []string) {
 	unusable, passed, kept := row.Weights()
 	if len(unusable) > 0 && len(passed)+len(kept) > 0 {
-		sentences = append(sentences, w.tr("Time under a ruling, or with nobody to do the work, takes the excess first."))
+		sentences = append(sentences, w.tr("The overrun is charged first to periods that a head has ruled on, or in which no officer was available."))
 	}
 	if len(passed) > 0 && row.Overrun > unusable.Total() {
 		sentences = append(sentences,
-			w.tr("The time before the case was last passed on (%s) takes the excess before later time does.", w.hours(passed.Total())))
+			w.tr("The overrun is charged to the time before the case was last passed on (%s), and only then to later time.", w.hours(passed.Total())))
 	}
 
 	if len(kept) > 1 && row.Overrun > unusable.Total()+passed.Total() {
 		weights := joinMapped(kept, "; ", func(weight attribution.Charge) string {
 			return w.charge(weight).Party.Title + " " + w.hours(weight.Time)
 		})
-		sentences = append(sentences, w.tr("The units divide the excess in proportion to their time: %s.", weights))
+		sentences = append(sentences, w.tr("The overrun is divided among the units in proportion to how long each held the case: %s.", weights))
 	}
 	return sentences
 }
@@ -180,7 +180,7 @@ func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) st
 	case party.Request != "":
 		return w.whyRequest(row, charge)
 	case row.Step == "" && party.Kind != attribution.ExcusedParty:
-		return w.tr("no time is allowed for this")
+		return w.tr("the procedure allows no time for this period")
 	case party.Kind == attribution.OfficerParty:
 		return w.whyOfficer(row, party)
 	case party.Kind == attribution.OutsideParty:
@@ -189,7 +189,7 @@ func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) st
 
 	isOfItsOfficer := func(c attribution.Charge) bool { return c.Party != party && c.Party.WithoutOfficer() == party }
 	if !w.hidesOfficers && slices.ContainsFunc(row.Charges, isOfItsOfficer) {
-		return w.tr("what remains after its officers' parts: %s", w.whyUnit(row, party))
+		return w.tr("the unit's part, after its officers' own charges: %s", w.whyUnit(row, party))
 	}
 	return w.whyUnit(row, party)
 }
@@ -203,7 +203,7 @@ func (w breakdownWriter) whyRequest(wait *attribution.Row, charge attribution.Ch
 			continue
 		}
 		if own := request.OwnCharge(charge.Party); own > charge.Time {
-			return w.tr("through request %s: %s of the %s in its own account", number, w.hours(charge.Time), w.hours(own))
+			return w.tr("through request %s: %s of the %s charged in that request's own time breakdown", number, w.hours(charge.Time), w.hours(own))
 		}
 	}
 	return w.tr("through request %s", number)
@@ -214,10 +214,10 @@ func (w breakdownWriter) whyOfficer(row *attribution.Row, officer attribution.Pa
 	var held []string
 	passed, kept := row.TimeOf(officer)
 	if passed > 0 {
-		held = append(held, w.tr("held it for %s before it was passed on", w.hours(passed)))
+		held = append(held, w.tr("held the case for %s before it was passed on", w.hours(passed)))
 	}
 	if kept > row.Allowed {
-		held = append(held, w.tr("held it for %s, against the %s allowed", w.hours(kept), w.hours(row.Allowed)))
+		held = append(held, w.tr("held the case for %s, with a time budget of %s", w.hours(kept), w.hours(row.Allowed)))
 	}
 	return strings.Join(held, "; ")
 }
@@ -246,15 +246,15 @@ func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) 
 
 	parts := mapSlice(reasons, func(reason string) string { return reason + " (" + w.hours(timeFor[reason]) + ")" })
 	if visits := len(visitsOf(held)); visits > 1 {
-		parts = append(parts, w.tr("%d visits add up", visits))
+		parts = append(parts, w.tr("total of %d visits to this step", visits))
 	}
 
 	isOtherOfficer := func(span *attribution.Span) bool { return span.Party != held[0].Party }
 	if !w.hidesOfficers && slices.ContainsFunc(held, isOtherOfficer) {
-		parts = append(parts, w.tr("the case passed between its officers"))
+		parts = append(parts, w.tr("the case passed between the unit's officers"))
 	}
 	if len(parts) == 0 { // as when one officer held the case in one visit, or the officers are hidden
-		return w.tr("its part of the excess, by the time that it had the case")
+		return w.tr("the unit's part of the overrun, in proportion to how long it held the case")
 	}
 	return strings.Join(parts, "; ")
 }
@@ -272,10 +272,10 @@ func (w breakdownWriter) notes() (notes []string) {
 		notes = w.rulingsOfVoidedCase()
 	}
 	if w.shown.IsIncomplete {
-		notes = append(notes, w.tr("A related case cannot be read now, so some excess may be missing."))
+		notes = append(notes, w.tr("A related case cannot be read now, so some overruns may be missing."))
 	}
 	if !w.shown.IsLate() {
-		return append(notes, w.tr("The case is not late, so nobody has a share."))
+		return append(notes, w.tr("The case is not late, so no delay is charged to anyone."))
 	}
 
 	zone := w.Calendar().Zone()
@@ -291,12 +291,12 @@ func (w breakdownWriter) notes() (notes []string) {
 		// zero. There is then no unexplained time to report.
 		if share.Party.Kind == attribution.ProcedureParty && share.Time > 0 {
 			notes = append(notes,
-				w.tr("No excess explains %s of it: the limits of the steps, with any extensions, do not fit the total.", w.hours(share.Time)))
+				w.tr("%s of the delay is not due to any overrun: the steps' time limits, with any extensions, do not fit within the case's time limit.", w.hours(share.Time)))
 		}
 	}
 	if shared > w.shown.Lateness {
 		notes = append(notes,
-			w.tr("The shares add up to %s. That is more than the delay, because some of the excess was made up for.",
+			w.tr("The shares add up to %s. That is more than the delay, because time saved elsewhere made up for part of the overrun.",
 				w.hours(shared)))
 	}
 	return notes

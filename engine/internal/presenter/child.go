@@ -36,7 +36,7 @@ func (c *Case) Child(i int) view.Child {
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
 	if child.IsDeclined { // it was never in any state
-		doc.StateTitle = c.tr("timeline::Not taken")
+		doc.StateTitle = c.tr("timeline::Not accepted")
 	}
 	// A suspension pauses the requests that the case awaits, and their new dates are not known until it resumes.
 	if child.Open() && c.File.Suspended() {
@@ -112,7 +112,7 @@ func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
 		Title:           c.UnitTitle(c.File.Assignee.Unit),
 		District:        earlier.District,
 		ObjectionStands: true,
-		Objection:       c.tr("This office objected on %s, in request %s. That objection stands, and agreeing now lifts it.", day, number),
+		Objection:       c.tr("This office objected on %s, in request %s. That objection still stands; agreeing now withdraws it.", day, number),
 	}
 }
 

@@ -211,7 +211,7 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 		return describeAs(change, r.adoptions)
 	case configlog.CopyKind:
 		return describeAs(change, func(_ string, _, copied *configlog.Copy) string {
-			return r.Tr("agrees with the standard as of its change no. %d", copied.Position)
+			return r.Tr("updated to match the province's standard, up to its change no. %d", copied.Position)
 		})
 	case configlog.ScheduleKind:
 		return describeAs(change, r.schedule)
@@ -219,7 +219,7 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 		return describeAs(change, r.omission)
 	case configlog.GapKind:
 		return describeAs(change, func(_ string, _, gap *configlog.Gap) string {
-			return r.Tr("clock confirmed: from %s to %s",
+			return r.Tr("system clock confirmed after a gap from %s to %s",
 				view.FormatTime(gap.From, r.zone), view.FormatTime(gap.To, r.zone))
 		})
 	}
@@ -238,11 +238,11 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 		})
 	case organisation.ProvinceFact:
 		return describeAs(change, func(_ string, old, now *string) string {
-			return r.nowAndBefore(r.Tr("province whose desks receive for each other"), deref(old), deref(now))
+			return r.nowAndBefore(r.Tr("province within which desks receive cases for each other"), deref(old), deref(now))
 		})
 	case organisation.WardsFact:
 		return describeAs(change, func(_ string, old, now *organisation.Wards) string {
-			return r.nowAndBefore(r.Tr("the standard of the wards"), r.wards(old), r.wards(now))
+			return r.nowAndBefore(r.Tr("the wards' standard configuration"), r.wards(old), r.wards(now))
 		})
 	case organisation.MemberFact:
 		if isRemoved {
@@ -280,10 +280,10 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 		return describeAs(change, r.tightening)
 	case organisation.ContinuesFact:
 		// A removal needs no wording, because loading a file keeps the districts that are continued already.
-		return r.Tr("continues ") + titleOf(r.units, change.Key), nil
+		return r.Tr("successor of ") + titleOf(r.units, change.Key), nil
 	case organisation.ContinuedByFact:
 		// This fact is removed when the successor is merged in turn: the district then becomes part of the newest one.
-		return r.Tr("part of ") + titleOf(r.units, change.Key) + textIf(isRemoved, r.Tr(": removed")), nil
+		return r.Tr("now part of ") + titleOf(r.units, change.Key) + textIf(isRemoved, r.Tr(": removed")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", change.Position, change.Kind)
 }
@@ -294,7 +294,7 @@ func (r *changeDescriber) epoch(_ string, _, epoch *configlog.Epoch) string {
 }
 
 func (r *changeDescriber) list(_ string, old, now *configlog.List) string {
-	text := r.Tr("list of %s of %s, %q, cases: %d; digest %.12s",
+	text := r.Tr("list of cases from %s, dated %s, file %q, cases: %d; digest %.12s",
 		now.System, r.zone.FormatDate(now.Day), now.File, now.Cases, now.Digest)
 	if old != nil {
 		text += r.Tr("; replaces %.12s", old.Digest)
@@ -449,7 +449,7 @@ func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 		return r.dateRange(l.From, l.To) + timetext.FormatSessions(l.Hours)
 	}
 	substitute := func(l *organisation.Leave) string {
-		return textIf(l.Substitute != "", ", "+r.officer(l.Substitute)+r.Tr(" substitutes"))
+		return textIf(l.Substitute != "", ", "+r.officer(l.Substitute)+r.Tr(" is the substitute"))
 	}
 
 	switch {

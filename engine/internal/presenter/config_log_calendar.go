@@ -33,7 +33,7 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 
 	parts = append(parts, r.changedDays(old, now)...)
 	if len(parts) == 0 { // the calendars differ in something that is not compared here, such as a closure's legal basis
-		parts = append(parts, r.Tr("corrected, with the same closures"))
+		parts = append(parts, r.Tr("calendar details corrected; the days off are unchanged"))
 	}
 
 	r.calendarParts = parts
@@ -67,10 +67,10 @@ func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 	parts = append(parts, r.closures(r.Tr("no longer closed "), reopened)...)
 
 	for _, day := range workedNotIn(now.Worked, old.Worked) {
-		parts = append(parts, r.Tr("worked by swap ")+r.dateRange(day.Date, day.Date))
+		parts = append(parts, r.Tr("make-up working day ")+r.dateRange(day.Date, day.Date))
 	}
 	for _, day := range workedNotIn(old.Worked, now.Worked) {
-		parts = append(parts, r.Tr("no longer worked ")+r.dateRange(day.Date, day.Date))
+		parts = append(parts, r.Tr("no longer a make-up working day ")+r.dateRange(day.Date, day.Date))
 	}
 
 	for _, year := range old.Provisional {

@@ -90,7 +90,7 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 // assignment says how the cases of a unit get an officer.
 func (r *changeDescriber) assignment(unit *organisation.Unit) string {
 	if unit.Assignment == organisation.LeastLoaded {
-		return r.Tr("to the officer with the fewest")
+		return r.Tr("to the officer with the fewest cases")
 	}
 	return r.Tr("assignment::by hand")
 }

@@ -41,7 +41,7 @@ func (c *Case) correction(entry *journal.Entry) *view.Correction {
 		doc.AskedBy.Name = c.tr("the child case ") + number
 		// Nobody asked to reopen this case itself, so the usual title of a reopening would mislead.
 		if correction.Event == journal.EventReopen {
-			doc.Title = c.tr("Return to the wait, because the child case %s was reopened", number)
+			doc.Title = c.tr("Return to the waiting step, because the child case %s was reopened", number)
 		}
 	}
 
@@ -141,7 +141,7 @@ func (c *Case) correctionAction(entry *journal.Entry) string {
 	case isFromRelative && entry.Actor != journal.Parent:
 		return what + c.tr(", as in ") + requester.Name
 	case correction.Alone:
-		return what + c.tr(", alone, with no head above to confirm")
+		return what + c.tr(", without confirmation, as there is no higher head")
 	case answersRequest:
 		return c.tr("Confirmed the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
 	}
@@ -197,12 +197,12 @@ func (c *Case) Caveat() string {
 	if file.HasVersionOfStatedReceipt(c.ConfigLog.Timeline) {
 		switch {
 		case pending.Event == journal.EventReceivedEarlier:
-			add("The case follows version %d of the procedure only because of an earlier receipt, which %s has yet to confirm",
+			add("The case follows version %d of the procedure only because an earlier time of receipt was entered, which %s has yet to confirm",
 				file.Version, cmp.Or(heads, anyHead))
 		case file.Ended():
-			add("The case ended under version %d of the procedure only because of an earlier receipt that was not confirmed", file.Version)
+			add("The case ended under version %d of the procedure only because an earlier time of receipt was entered, which was not confirmed", file.Version)
 		default:
-			add("The case follows version %d of the procedure only because of an earlier receipt that was not confirmed; void it, and enter it again if the procedure is still in force", file.Version)
+			add("The case follows version %d of the procedure only because an earlier time of receipt was entered, which was not confirmed; void the case, and enter it again if the procedure is still in force", file.Version)
 		}
 	}
 
@@ -216,7 +216,7 @@ func (c *Case) Caveat() string {
 	if len(children) > 0 {
 		// The heads of a pending request are named only if that request is about a reopened child.
 		decider := cmp.Or(textIf(pending.Child != "", heads), anyHead)
-		add("The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether it returns to its wait",
+		add("The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether the case goes back to wait for a new answer",
 			strings.Join(children, ", "), decider)
 	}
 

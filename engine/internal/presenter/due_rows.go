@@ -60,7 +60,7 @@ func (c *Case) bindingTimers(step *sla.Timer) (timers []*sla.Timer) {
 func (c *Case) timerDates(timer *sla.Timer) string {
 	text := c.FormatDue(timer.Due)
 	if !timer.Target.IsZero() && timer.Target.Before(timer.Due) {
-		text += c.tr("; district: ") + c.FormatDue(timer.Target)
+		text += c.tr("; district's target: ") + c.FormatDue(timer.Target)
 	}
 	return text
 }

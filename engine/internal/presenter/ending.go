@@ -160,7 +160,7 @@ func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
 		return c.tr("The applicant will read this in the refusal, word for word.")
 	// The move is the clerk's sealing. The form of an opening is for a case that has no state to look up yet.
 	case c.File.Started() && issuesRefusal(transition) && sealsRefusal(c.Machine.State(c.File.State)):
-		return c.tr("Repeat the reason that was signed. The applicant reads that one, whatever is entered here.")
+		return c.tr("Enter the reason from the signed refusal. The applicant sees the signed reason, whatever you enter here.")
 	default:
 		return ""
 	}

@@ -43,7 +43,7 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 		}
 
 		if field.Name == procedure.NeedLacks && option.IsRepeat {
-			field.Help = c.tr("You can ask once more, but only for what the applicant has just sent online.")
+			field.Help = c.tr("You can ask once more, but only for documents that the applicant has just sent online.")
 		}
 
 		// EventHandBack and a repeated request are about documents that the case already has, so they cannot name new

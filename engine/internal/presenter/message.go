@@ -145,7 +145,7 @@ func (c *Case) readyMessage() string {
 	case c.isDeliveredOnline():
 		return c.tr("The result is ready, and you can download it.")
 	case c.WantsResultOnline(): // the office has attached no file, so the applicant must come after all
-		return come + " " + c.tr("No file of it is available.")
+		return come + " " + c.tr("No file of the result is available.")
 	case c.LacksPostalAddress(): // nothing can be posted yet, and addressMessage asks for the address
 		return c.tr("The result is ready.")
 	case c.Values()[procedure.ResultBy] == procedure.ResultByPost:

@@ -34,7 +34,7 @@ func (c *Case) ErasureNotice(districts []string) string {
 		text += c.tr("The data is also erased in this case's requests and child cases, unless they are in another database. ")
 	}
 	if c.File.Follows != "" {
-		text += c.tr("The earlier case that this one follows has its own copy; erase that too. ")
+		text += c.tr("The earlier case that this one follows has its own copy of the data; erase that too. ")
 	}
 	if len(districts) > 0 {
 		text += c.tr("The case was transferred or replaced, so a copy remains at %s; have it erased there too. ", strings.Join(districts, ", "))
@@ -64,7 +64,7 @@ func (c *Case) openingNotice() *string {
 	adoptedAtReceipt := c.ConfigLog.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {
-		notice = extendNotice(notice, c.tr("Nothing that was done on paper stops the time limits. If the applicant was asked for documents, correct the receipt to when they came. If they have not come yet, correct it to this opening, and record the request today. If the case was already posted, void it and finish it on paper, because the posting would be repeated"))
+		notice = extendNotice(notice, c.tr("Work that was done on paper does not pause the time limits. If the applicant was asked for documents and has brought them, correct the time of receipt to when they came. If they have not come yet, correct it to the time when this case was entered, and record the request for documents today. If a public notice was already posted, void this case and finish it on paper, because the notice would have to be posted again"))
 	}
 	return notice
 }
@@ -80,7 +80,7 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Origin.Case != "" {
 		return extendNotice(notice, c.tr("The applicant keeps the first receipt, whose number and code still work"))
 	}
-	return extendNotice(notice, c.tr("The applicant needs the new receipt: the earlier one does not lead to this case"))
+	return extendNotice(notice, c.tr("Give the applicant the new receipt: the earlier receipt cannot be used to look up this case"))
 }
 
 // WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
@@ -101,7 +101,7 @@ func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 	}
 
 	name := cmp.Or(c.File.Key, c.Number)
-	text := i18n.T("This case has since been voided; to enter it again, name «%s» as the case that the new one follows", name)
+	text := i18n.T("This case has since been voided; to enter the application again, open a new case and link it to «%s» as the earlier case", name)
 	return extendNotice(notice, text.In(c.Lang))
 }
 

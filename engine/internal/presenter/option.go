@@ -173,25 +173,25 @@ func (c *Case) actorTitle(option *decider.Option, by string) string {
 	case by == procedure.ByProgram:
 		return c.tr("a program")
 	case by == decider.ByOfficer:
-		return c.tr("any officer of the procedure")
+		return c.tr("any officer with a role in the procedure")
 	case by == decider.ByReceiver:
 		return c.tr("the receiving unit")
 	case by == decider.ByReader:
-		return c.tr("a reader of the case")
+		return c.tr("anyone with access to the case")
 	case by == decider.ByMaker:
-		return c.tr("the person who made the move")
+		return c.tr("the person who took the action")
 	case by == decider.ByRespondent:
-		return c.tr("whom the finding concerns")
+		return c.tr("the people whom the finding concerns")
 	case by == decider.ByLeader:
-		return c.tr("a head of or above a unit that held the case")
+		return c.tr("the head of a unit that held the case, or a higher head")
 	case by == decider.ByHead:
-		return c.tr("the head of the holding unit")
+		return c.tr("the head of the assigned unit")
 	// What remains is the holder. Once the case is locked to an officer, their colleagues cannot work on it, and a
 	// release is about the officer who has the case, so these name the officer and not the unit.
 	case c.File.Assignee.IsLocked(), option.Event == journal.EventRelease:
-		return c.tr("the holder: ") + c.officer(c.File.Assignee.Officer)
+		return c.tr("the assignee: ") + c.officer(c.File.Assignee.Officer)
 	}
-	return c.tr("the holding unit")
+	return c.tr("the assigned unit")
 }
 
 // Refusal describes why a command is not possible.

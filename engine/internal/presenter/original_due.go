@@ -16,8 +16,8 @@ import (
 // originalDueTexts describe a first promise that was never postponed. The other statuses need a postponement.
 var originalDueTexts = map[casefile.OriginalDueStatus]i18n.Text{
 	casefile.OriginalDueLate:    i18n.T("The legal due date was missed too."),
-	casefile.OriginalDuePending: i18n.T("The case is still within that promise."),
-	casefile.OriginalDueKept:    i18n.T("That promise was kept."),
+	casefile.OriginalDuePending: i18n.T("The case has not missed that date so far."),
+	casefile.OriginalDueKept:    i18n.T("That date was met."),
 }
 
 var attesterTexts = map[journal.Attester]i18n.Text{
@@ -39,7 +39,7 @@ func (c *Case) originalDue() *view.OriginalDue {
 		Due:           promise.Due,
 		Status:        promise.Status,
 		Postponements: []view.Postponement{},
-		Message:       c.tr("The first due date given was %s. %s", due, c.fateOfPromise(promise)),
+		Message:       c.tr("The original due date was %s. %s", due, c.fateOfPromise(promise)),
 	}
 	for _, delay := range promise.Postponements {
 		doc.Postponements = append(doc.Postponements, view.Postponement{
@@ -151,7 +151,7 @@ func causeOfPostponement(e *history.Entry, wait procedure.WaitsFor) (title, reas
 
 	switch {
 	case e.Kind == journal.Opened:
-		return i18n.T("Taken over from an earlier case"), i18n.T("the case replaces an earlier one")
+		return i18n.T("Replacement of an earlier case"), i18n.T("the case replaces an earlier one")
 	case e.Kind == journal.Recomputed:
 		return i18n.T("Change of the calendar"), i18n.T("the working calendar changed")
 	case e.Kind.IsCorrection():

@@ -23,7 +23,7 @@ func (c *Case) rulingAction(entry *journal.Entry) string {
 	zone := c.Calendar().Zone()
 	period := c.tr("the time from %s to %s", view.FormatTime(ruling.From, zone), view.FormatTime(ruling.To, zone))
 	if ruling.HeldBy != "" {
-		period = c.tr("%s for which %s held the case", period, c.OfficerAt(ruling.HeldBy, ruling.To))
+		period = c.tr("%s during which %s was the assignee", period, c.OfficerAt(ruling.HeldBy, ruling.To))
 	}
 	if ruling.Charge != "" {
 		return c.tr("Ruling: %s is charged to %s", period, c.UnitTitleAt(ruling.Charge, entry.At))
@@ -44,7 +44,7 @@ func (c *Case) rulingsOfVoidedCase() []string {
 	return mapSlice(inherited, func(entry *journal.Entry) string {
 		author := c.OfficerAt(entry.Actor, entry.At)
 		made := view.FormatTime(entry.At, c.Calendar().Zone())
-		return c.tr("%s. %s recorded this on %s, in the journal of the voided case.", c.rulingAction(entry), author, made)
+		return c.tr("%s. %s recorded this on %s, in the history of the voided case.", c.rulingAction(entry), author, made)
 	})
 }
 
@@ -73,7 +73,7 @@ func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview 
 	}
 
 	if len(doc.Effects) == 0 {
-		addEffect(doc, c.tr("Ruling"), c.tr("It changes nobody's excess so far"), "")
+		addEffect(doc, c.tr("Ruling"), c.tr("So far, it does not change anybody's overrun"), "")
 	}
 	return doc
 }

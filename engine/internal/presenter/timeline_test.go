@@ -27,7 +27,7 @@ func TestTimelineSegmentKindDependsOnKindOfWait(t *testing.T) {
 }
 
 func TestUnopenedRequestIsShownAsNotTakenRatherThanRecalled(t *testing.T) {
-	for endState, want := range map[string]string{"": "Not taken", "recalled": "Recalled"} {
+	for endState, want := range map[string]string{"": "Not accepted", "recalled": "Recalled"} {
 		child := casefile.Child{
 			ID: "opinion", Procedure: "permit--fire", AtDesk: journal.OfficeUnbound,
 			EndedSeq: 2, EndState: endState, Outcome: procedure.Cancelled,

@@ -22,7 +22,7 @@ func (c *Case) Arrival() string {
 		text += ": “" + string(reason) + "”"
 	}
 	if promise := c.History.OriginalDue(); promise != nil {
-		text += ". " + c.tr("First promise: %s", c.FormatDue(promise.Due))
+		text += ". " + c.tr("Original due date: %s", c.FormatDue(promise.Due))
 	}
 	return text
 }

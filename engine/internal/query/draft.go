@@ -101,7 +101,7 @@ func checkIsNext(ctx context.Context, scope snapshot.Scope, key store.Key, event
 		return err
 	}
 	if !slices.ContainsFunc(next, func(option view.Option) bool { return option.Event == event }) {
-		return errs.New(errs.ErrInvalid, "the case has no such move now, so no draft can be kept for it")
+		return errs.New(errs.ErrInvalid, "the draft cannot be saved, because this action is not available for the case now")
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (c reader) makeRoomForDraft(ctx context.Context, district, name string) (ex
 		return nil, &errs.Error{
 			Kind:    errs.ErrQuota,
 			Message: i18n.T("one person can keep only %d drafts", maxDrafts),
-			Hint:    i18n.T("send some of them; a draft is deleted after a week"),
+			Hint:    i18n.T("submit some of your drafts, or wait: a draft is deleted after a week"),
 		}
 	}
 	return expired, nil

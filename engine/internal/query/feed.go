@@ -31,7 +31,7 @@ func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit in
 		return nil, err
 	}
 	if limit < 1 {
-		return nil, errs.New(errs.ErrInvalid, "the limit must be at least 1")
+		return nil, errs.New(errs.ErrInvalid, "the number of entries to read (limit) must be at least 1")
 	}
 
 	// The register is read before the log, so that no entry which a restore loses meanwhile gets the later epoch.

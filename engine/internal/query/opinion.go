@@ -24,10 +24,10 @@ import (
 // written removes it from both sides.
 
 var (
-	textQuestionUnreachable = i18n.T("The asking district cannot be reached, so its question cannot be shown. Try again later.")
-	textQuestionLost        = i18n.T("The question cannot be read from the asking case. Contact the office that has asked.")
+	textQuestionUnreachable = i18n.T("The request cannot be shown, because the district that sent it cannot be reached. Try again later.")
+	textQuestionLost        = i18n.T("The request's question cannot be read from the parent case. Contact the office that sent the request.")
 	textQuestionPersonal    = i18n.T("The question is shown only to those who may read the documents of this request.")
-	textQuestionErased      = i18n.T("The question was erased in the asking case.")
+	textQuestionErased      = i18n.T("The request's question was erased from the parent case.")
 )
 
 // question returns the question of a request for an opinion, or else why it cannot be shown. Both are zero for any

@@ -38,19 +38,19 @@ func withCheckpointedBounds(s view.Sampling) *view.Sampling {
 // checkSample returns ErrInvalid for a query whose sample could not be drawn again.
 func (c reader) checkSample(query *view.Query) error {
 	if query.Report.Sample.Size < 1 || query.Report.Sample.Seed == "" {
-		return errs.New(errs.ErrInvalid, "a sample needs a size and a seed")
+		return errs.New(errs.ErrInvalid, "to draw a random sample of cases, give both a size and a seed")
 	}
 
 	isSearch := query.Text != "" || query.Mine != "" || query.IDs != nil
 	hasOrderOrPage := query.Order != "" || query.After != ""
 	if isSearch || hasOrderOrPage {
-		return errs.New(errs.ErrInvalid, "a sample has its own order and no pages, and cannot be drawn from a search")
+		return errs.New(errs.ErrInvalid, "a random sample cannot be combined with sorting, paging or a search")
 	}
 
 	isCheckpointed := len(query.Report.Sample.UpTo) > 0
 	if isCheckpointed && !c.IsPast && filtersByChangingData(query) {
-		return errs.New(errs.ErrInvalid, "this filter can still change after the seal").
-			WithHint("query as of a time before the seal")
+		return errs.New(errs.ErrInvalid, "a sample drawn at a checkpoint cannot use this filter, because the matching cases can change after the checkpoint").
+			WithHint("query the cases as they were at a time before the checkpoint")
 	}
 	return nil
 }
@@ -210,8 +210,8 @@ func (c reader) checkpointedCases(
 	}
 
 	if !agrees {
-		return nil, errs.New(errs.ErrConflict, "the log of «%s» disagrees with the seal", log).
-			WithHint("audit it against the seals")
+		return nil, errs.New(errs.ErrConflict, "the log of district «%s» does not match the checkpoint", log).
+			WithHint("audit the database against the checkpoints")
 	}
 	return lengths, nil
 }
@@ -283,7 +283,7 @@ func (c reader) sampleBounds(ctx context.Context, district string, upTo map[stri
 	}
 
 	if len(bounds) == 0 && len(upTo) > 0 {
-		return nil, errs.New(errs.ErrInvalid, "the seal does not belong to any of the requested districts")
+		return nil, errs.New(errs.ErrInvalid, "the checkpoint does not belong to any of the requested districts")
 	}
 	return bounds, nil
 }

@@ -89,7 +89,7 @@ func Vanished(ctx context.Context, s store.Store, district string, ids []uuid.UU
 	}
 
 	var vanished []*store.CorruptError
-	why := i18n.T("case lists have the case, but it has no journal")
+	why := i18n.T("the case appears in case lists, but has no journal")
 	for i, key := range summarised {
 		if rows[i].Seq == 0 { // Rows returns a zero Row for a case that has none
 			vanished = append(vanished, &store.CorruptError{District: district, Case: key.Case, Why: why})

@@ -110,7 +110,7 @@ func TestCorruptErrorIdentifiesDamagedEntry(t *testing.T) {
 			})
 		}
 	}
-	const missing, unreadable, unchained = "it is missing", "it cannot be read", "of the previous entry"
+	const missing, unreadable, unchained = "it is missing", "the journal entry cannot be decoded", "of the previous entry"
 	other := storedCase(t, 5, otherFrom(3)).Journal
 
 	for name, x := range map[string]struct {

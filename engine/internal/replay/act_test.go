@@ -342,7 +342,7 @@ var acts = []attack{
 		o.do(march(10, 9), "Mai first", "an", "grant")
 		o.open(march(10, 10), "Mai anew")
 		err := o.attempt(march(11, 9), "Mai anew", "binh", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
-		if !errors.Is(err, errs.ErrRefused) || !strings.Contains(err.Error(), "was settled before") {
+		if !errors.Is(err, errs.ErrRefused) || !strings.Contains(err.Error(), "was resolved before") {
 			o.Errorf("voiding a new application as a duplicate: %v", err)
 		}
 		o.correct(march(11, 9), "Mai twice", engine.Void, engine.KeyDuplicateOf, id("Mai first"))
@@ -358,7 +358,7 @@ var acts = []attack{
 		o.open(march(16, 9), "hidden")
 		o.do(march(27, 9), "hidden", "an", "grant")
 		o.lists("adoption by command line: ") // it is counted, but not named
-		s.passes("which made its cases confidential")
+		s.passes("which made the procedure's cases confidential")
 	}},
 	{"cases are migrated to a longer limit", func(s *scene) {
 		o := newOffice(s)
@@ -426,7 +426,7 @@ var acts = []attack{
 			o.Fatal("the closure has reached the case")
 		}
 		o.now = march(18, 9)
-		s.passes("after the date; cases that would be late without that: 1") // a node would still write the entries
+		s.passes("retroactively; cases that would otherwise be late: 1") // a node would still write the entries
 
 		done, err := s.store.Cursor(o.Context(), "ward", "correct")
 		must(o, err)

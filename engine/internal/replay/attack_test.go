@@ -139,7 +139,7 @@ func (s *scene) isCaught(checkpoints checkpoint.Archive, by auditview.Check, wan
 // onlyCheckpointsCatch is isCaught for a rewrite that is good enough to pass without seals.
 func (s *scene) onlyCheckpointsCatch(by auditview.Check, want ...string) {
 	s.Helper()
-	s.isCaught(nil, "", "Consistent: every entry follows from the rules. Without seals, a rewritten history cannot be ruled out.")
+	s.isCaught(nil, "", "Consistent: every entry follows from the rules. Without checkpoints, a rewritten history cannot be ruled out.")
 	s.isCaught(s.checkpoints, by, want...)
 }
 
@@ -240,35 +240,35 @@ type attack struct {
 // attacks are those that alter the history or its meaning.
 var attacks = []attack{
 	{"a late case is made punctual", func(s *scene) {
-		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 seals. Longest gap 48 h; 0 entries are newer.")
+		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 checkpoints. Longest gap between checkpoints: 48 h; 0 entries are newer than the last checkpoint.")
 		s.play(open(thursday.Add(time.Hour), "new"), transition(thursday.Add(2*time.Hour), "new", "pass", "an"))
-		s.passes("2 entries are newer") // growth
+		s.passes("2 entries are newer than the last checkpoint") // growth
 		s.hasNoFindings()
 
 		steps := week()
 		steps[slices.IndexFunc(steps, func(s step) bool { return s.name == "sign late" })].at = monday.Add(day + 2*time.Hour)
 		s.rewrite(append(steps, open(thursday.Add(time.Hour), "new"), transition(thursday.Add(2*time.Hour), "new", "pass", "an")))
 		s.play(witness(thursday.Add(3 * time.Hour)))
-		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the log was changed somewhere from position 7 to 11, by the seal received at 05/03/2026 10:00",
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the district log was changed somewhere from position 7 to 11, according to the checkpoint received at 05/03/2026 10:00",
 			"this happened between 05/03/2026 10:00 and 05/03/2026 13:00")
 	}},
 	{"a journal is cut short", func(s *scene) {
 		cut := without(week(), "sign late", "fire timers")
 		s.rewrite(cut)
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"), open(thursday.Add(2*time.Hour), "new"), witness(thursday.Add(3*time.Hour)))
-		s.isCaught(s.checkpoints, auditview.CheckLost, "05/03/2026 11:00, by «chi»", "sealed entries gone: 5")
-		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "according to 3 seals, except for 5 sealed entries lost in a restore")
+		s.isCaught(s.checkpoints, auditview.CheckLost, "05/03/2026 11:00, by «chi»", "lost entries that a checkpoint covered: 5")
+		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "according to 3 checkpoints, except for 5 checkpointed entries lost in a restore")
 
 		s.checkpoints["ward"] = s.checkpoints["ward"][:3]
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(30*time.Minute), "fake"))) // and is then said to have survived
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "said to have survived a restore")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "recorded as having survived a restore")
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(-30*time.Minute), "fake"))) // nothing can disprove this one
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
 		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "so a rewrite there cannot be ruled out")
 
 		s.rewrite(cut)
-		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the log had 11 entries, and now has 6")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the district log had 11 entries, and now has 6")
 		s.play(recordRestore(thursday.Add(-time.Hour), "chi")) // a restore before the seal does not explain it
 		s.isCaught(s.checkpoints, auditview.CheckCheckpointLog)
 	}},
@@ -278,7 +278,7 @@ var attacks = []attack{
 		expect(s, s.auditCopy(), "", "Unchanged since", "left out of this copy")
 
 		s.rewrite(without(week(), "idle"))
-		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the log was changed somewhere from position 1 to 5, by the seal received at 02/03/2026 12:00")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the district log was changed somewhere from position 1 to 5, according to the checkpoint received at 02/03/2026 12:00")
 	}},
 	{"a move is back-dated", func(s *scene) {
 		s.play(open(thursday.Add(-time.Second), "slow clock"), step{"on paper", thursday.Add(time.Hour), func(w *ward) error {
@@ -295,14 +295,14 @@ var attacks = []attack{
 		virtual.play(command(thursday, "slow clock", "an", auth.SignedIn, engine.Command{Event: "pass", At: thursday.Add(10 * time.Minute)}))
 		must(s, virtual.store.Advance(s.Context(), thursday.Add(day)))
 		s.db.exec(s, "delete from @clock")
-		s.isCaught(s.checkpoints, auditview.CheckCheckpointTime, "case ward-260305-0001, entry 2: it is dated 05/03/2026 10:10, but was entered later",
+		s.isCaught(s.checkpoints, auditview.CheckCheckpointTime, "case ward-260305-0001, entry 2: the entry is dated 05/03/2026 10:10, but was recorded later",
 			"this happened after 05/03/2026 14:00")
-		s.isCaught(nil, auditview.CheckOrder, "was entered after an entry of 05/03/2026 11:00")
+		s.isCaught(nil, auditview.CheckOrder, "was recorded after an entry dated 05/03/2026 11:00")
 	}},
 	{"the clock is left virtual", func(s *scene) {
 		s.db.exec(s, "insert into @clock (one) values (1)")
 		defer s.db.exec(s, "delete from @clock")
-		expect(s, auditOf(s, s.db.open(s), nil), auditview.CheckClock, "began on the real clock")
+		expect(s, auditOf(s, s.db.open(s), nil), auditview.CheckClock, "was created under the real clock")
 	}},
 	{"two officers' names are swapped", func(s *scene) {
 		married := strings.Replace(wardFile, "Trần Bình", "Trần Thị Bình", 1)
@@ -310,11 +310,11 @@ var attacks = []attack{
 		s.passes("by «chi»", "name, login or e-mail changed for binh")
 		s.play(load(thursday.Add(2*time.Hour), "chi", strings.Replace(married, "district: ward", "district: merged\ncontinues: [ward]", 1)),
 			transition(thursday.Add(3*time.Hour), "idle", "pass", "an"), witness(thursday.Add(4*time.Hour)))
-		s.passes("according to 5 seals") // a merger
+		s.passes("according to 5 checkpoints") // a merger
 
 		s.db.exec(s, "update @item set name = 'was ' || name where name in ('an', 'binh')")
 		s.db.exec(s, "update @item set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")
-		s.isCaught(nil, auditview.CheckNames, "the name that is stored for «an» is not the one that the register has recorded")
+		s.isCaught(nil, auditview.CheckNames, "the stored name of «an» does not match the name recorded in the configuration log")
 		s.db.exec(s, "delete from @item where name in ('an', 'binh')")
 		s.isCaught(nil, auditview.CheckNames, "the name of «an» is missing")
 		for _, officer := range []string{"an", "binh"} {
@@ -327,7 +327,7 @@ var attacks = []attack{
 		steps := week()
 		steps[0] = load(steps[0].at, "an", strings.NewReplacer("Nguyễn An", "Trần Bình", "Trần Bình", "Nguyễn An").Replace(wardFile))
 		s.rewrite(steps)
-		s.onlyCheckpointsCatch(auditview.CheckCheckpointConfigLog, "the register was changed")
+		s.onlyCheckpointsCatch(auditview.CheckCheckpointConfigLog, "the configuration log was changed")
 	}},
 	{"the overdue list is emptied", func(s *scene) {
 		s.wantOverdue(1)
@@ -339,7 +339,7 @@ var attacks = []attack{
 			{"update @summary set late_at = null", "case ward-260302-0003, entry 3: in case lists, the time from which it is overdue is empty"},
 			{"update @summary set late_at = null, seq = 1", "in case lists, the entry number is 1"},
 			{"delete from @summary where outcome = ''", "in case lists, the case is missing"},
-			{"update @summary set late = not late where outcome <> ''", "the mark «settled late»"},
+			{"update @summary set late = not late where outcome <> ''", "the flag «resolved late»"},
 		} {
 			s.rewrite(week())
 			s.db.exec(s, cheat.change)

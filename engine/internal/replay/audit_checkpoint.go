@@ -153,7 +153,7 @@ func (a *audit) checkpointedLog() *checkpointedTree {
 	read := func(held *heldCheckpoint) (size int64, matches, isLost bool) {
 		return held.Log.N, held.logMatches, held.lostLog > 0
 	}
-	return &checkpointedTree{check: auditview.CheckCheckpointLog, name: i18n.T("the log"), size: a.district.Log, read: read}
+	return &checkpointedTree{check: auditview.CheckCheckpointLog, name: i18n.T("the district log"), size: a.district.Log, read: read}
 }
 
 // checkpointedConfigLog returns the district's register as seals cover it. A seal must also name the epoch that was the latest
@@ -175,14 +175,14 @@ func (a *audit) checkpointedConfigLog() *checkpointedTree {
 		matches = size <= tree.Size() && tree.Root(size) == held.ConfigLog.Hash && epochAtSize[size] == held.Epoch
 		return size, matches, held.lostConfigLog > 0
 	}
-	return &checkpointedTree{check: auditview.CheckCheckpointConfigLog, name: i18n.T("the register"), size: tree.Size(), read: read}
+	return &checkpointedTree{check: auditview.CheckCheckpointConfigLog, name: i18n.T("the configuration log"), size: tree.Size(), read: read}
 }
 
 // auditKeys checks that all seals of the district are signed with the key of the first.
 func (a *audit) auditKeys() error {
 	for _, s := range a.checkpoints {
 		if s.Key != a.checkpoints[0].Key {
-			d := a.discrepancy("", 0, i18n.T("the seal received at %s is signed with another key than the first", a.minute(s.Received)))
+			d := a.discrepancy("", 0, i18n.T("the checkpoint received at %s is signed with a different key from the first checkpoint", a.minute(s.Received)))
 			d.Checkpoint = &s.Received
 			return failed(auditview.CheckCheckpointOrigin, d)
 		}
@@ -241,12 +241,12 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 
 	// The auditor may simply have used the wrong seals, so the message names those possibilities.
 	if a.hasOtherKey() {
-		d.Message = i18n.T("%v; or these are the seals of another database, since their key differs", d.Message)
+		d.Message = i18n.T("%v; or the checkpoints belong to another database, since their signing key differs", d.Message)
 	}
 	// A copy may lack what was sealed after it was made. On a virtual clock, its date cannot rule that out.
 	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.dated.Before(firstBad.Received))
 	if hasShrunk && mayBeOlderCopy {
-		d.Message = i18n.T("%v, unless this copy was made before then; in that case leave out the seals that are newer", d.Message)
+		d.Message = i18n.T("%v, unless this copy of the database is older than the checkpoint; if so, leave out the checkpoints that are newer than the copy", d.Message)
 	}
 	d.English = d.Message.EN
 	return failed(tree.check, d)
@@ -263,7 +263,7 @@ func (a *audit) checkpointDiscrepancy(d *auditview.Discrepancy, disagrees, after
 		when = i18n.T("between %s and %s", a.minute(after.Received), a.minute(before.Received))
 	}
 
-	d.Message = i18n.T("%v, by the seal received at %s; this happened %v", d.Message, a.minute(disagrees.Received), when)
+	d.Message = i18n.T("%v, according to the checkpoint received at %s; this happened %v", d.Message, a.minute(disagrees.Received), when)
 	d.English = d.Message.EN
 	return d
 }
@@ -343,7 +343,7 @@ func (a *audit) auditCheckpointedDistricts(audited []store.District) error {
 
 	// The districts that the archive does list are checked even if it fails to list them all.
 	checkpointed, listErr := a.archive.Districts()
-	why := i18n.T("it has seals, but is not in this database")
+	why := i18n.T("the district has checkpoints, but is not in this database")
 	for _, name := range checkpointed {
 		if slices.ContainsFunc(audited, func(district store.District) bool { return district.Name == name }) {
 			continue

@@ -25,7 +25,7 @@ func (ca *caseAudit) auditFollowing() error {
 			return err
 		}
 		if isRefuted {
-			return ca.discrepancy(entry.Seq, i18n.T("the parent case has not made this change to the time limit"))
+			return ca.discrepancy(entry.Seq, i18n.T("this entry records a change to the time limit by the parent case, but the parent case made no such change"))
 		}
 	}
 	return nil

@@ -104,7 +104,7 @@ func (a *audit) reportBackdatedHours() {
 		lastBegun := change.after.DateOf(change.record.At.Add(-calendar.Tick)) // at midnight, the new day has not begun
 		if first >= 0 && change.dates[first] <= lastBegun {
 			from := a.zone.FormatDate(change.dates[first])
-			what := i18n.T("changed the office hours of days that had begun, from %s", from)
+			what := i18n.T("changed the office hours retroactively, from %s", from)
 			a.reportRecord(auditview.CheckClosure, change.record, &tally{}, what)
 		}
 	}
@@ -214,7 +214,7 @@ func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zon
 
 	text := i18n.T("closed the office, wholly or in part, on %s", strings.Join(shown, ", "))
 	if !isFirst && dates[0] < today {
-		return i18n.T("%v, after the date", text)
+		return i18n.T("%v, retroactively", text)
 	}
 	return text
 }

@@ -126,7 +126,7 @@ func (a *audit) reportOriginalDues() {
 	slices.Sort(all.cases)
 	shown := tally{cases: all.cases[:min(len(all.cases), maxActCases)]}
 
-	count := i18n.T("%d {case rests|cases rest} on the office's word", all.count)
+	count := i18n.T("%d {case is|cases are} on time only by the office's own unconfirmed record", all.count)
 	message := i18n.Join([]i18n.Text{count, i18n.Verbatim(shown.list(maxActCases))}, "")
 	if a.deducted > 0 {
 		message = i18n.T("%v; working time gained or moved: %v", message, calendar.DurationText(a.deducted))
@@ -161,7 +161,7 @@ func (ca *caseAudit) cutOffActs() []act {
 			continue
 		}
 		if cmp.Or(ca.history.Resolved, ca.state.KnownUntil(ca.now)).After(due) {
-			what := i18n.T("entered an application less than %d minutes after the cut-off, so that it counts from the next day", cutOffMinutes)
+			what := i18n.T("entered an application less than %d minutes after the daily cut-off time, so that its time limit counts from the next day", cutOffMinutes)
 			return []act{evidenceAct(auditview.CheckReceipt, opening, opening.Actor, what)}
 		}
 	}
@@ -175,7 +175,7 @@ func (ca *caseAudit) continuingActs() []act {
 	if !ca.c.Predecessor.ContinuesGrant(ca.history.Calendar, opening.At) {
 		return nil
 	}
-	what := i18n.T("entered a matter again that had just been granted, with a new time limit")
+	what := i18n.T("entered a just-granted application again as a new case, with a new time limit")
 	return []act{evidenceAct(auditview.CheckReceipt, opening, opening.Actor, what)}
 }
 
@@ -185,7 +185,7 @@ func (ca *caseAudit) childActs() []act {
 	if gain == 0 {
 		return nil
 	}
-	what := i18n.T("a child case got more time, and only its own office vouches for that")
+	what := i18n.T("a child case got more time, which nobody outside its own office has confirmed")
 	return []act{{actKey: actKey{check: auditview.CheckOwnWord, what: what}, at: ca.c.Opened, gain: gain}}
 }
 

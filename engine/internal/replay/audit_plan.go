@@ -37,7 +37,7 @@ func (a *audit) auditPlans() error {
 	}
 
 	date := a.zone.FormatDate(configlog.PlanDate(damaged[0]))
-	return a.discrepancy("", 0, i18n.T("the change scheduled for %s is missing, or is not the one that the register has recorded", date))
+	return a.discrepancy("", 0, i18n.T("the change scheduled for %s is missing, or does not match the configuration log", date))
 }
 
 // damagedPlans returns the ids of the district's damaged plans, and of the altered plans that its register has

@@ -21,7 +21,7 @@ func (ca *caseAudit) auditPrivate() error {
 	// The mark of an audit copy excuses any missing value, so a store that has values must not bear it.
 	values := ca.stored.Private
 	if ca.isAuditCopy && len(values) > 0 {
-		return ca.discrepancy(values[0].Seq, i18n.T("an audit copy has no personal values, but this one has some"))
+		return ca.discrepancy(values[0].Seq, i18n.T("an audit copy must contain no personal data, but this copy contains some"))
 	}
 
 	present := map[journal.Commitment]bool{}
@@ -361,7 +361,7 @@ func (ca *caseAudit) noteMissing() {
 // lose them too.
 func (a *audit) reportMissing() {
 	if values := &a.untraced; values.count > 0 {
-		message := i18n.T("missing personal values from cases that cannot be read here; ask the sending office whether it had erased them: %d%s",
+		message := i18n.T("personal values that are missing, and came from cases that cannot be read here (ask the sending office whether it had erased them): %d%s",
 			values.count, values.list(maxActCases))
 		a.reportTally(auditview.CheckErasure, values, message)
 	}

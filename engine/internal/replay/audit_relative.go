@@ -249,7 +249,7 @@ func (ca *caseAudit) auditSilence() error {
 		// Followed counts the parent's suspensions, resumptions and extensions that had reached the child. The silence
 		// of an opinion does not count if it had missed one, so that number must agree too.
 		if ending.IsSilence != entry.IsSilence || ending.Child.Followed != entry.Child.Followed {
-			return ca.discrepancy(entry.Seq, i18n.T("this entry and the child case disagree on whether it ended in silence"))
+			return ca.discrepancy(entry.Seq, i18n.T("this entry and the child case disagree on whether the child case ended because no answer came in time"))
 		}
 	}
 	return nil

@@ -57,7 +57,7 @@ func (ca *caseAudit) rulingActs() []act {
 		entry := &ca.entries[ruling.seq-1]
 		what := ca.describeRuling(entry)
 		if ruling.isOwn {
-			what = i18n.T("%v, on the author's own time or that of their unit", what)
+			what = i18n.T("%v; the ruling concerns its author's own time, or that of the author's unit", what)
 		}
 		if erasureOf(ca.entries, entry.Reason) != nil {
 			what = i18n.T("%v; its reason was erased", what)
@@ -114,7 +114,7 @@ func (ca *caseAudit) describeRuling(entry *journal.Entry) i18n.Text {
 
 	period := i18n.T("the time from %s to %s", ca.minute(ruling.From), ca.minute(ruling.To))
 	if ruling.HeldBy != "" {
-		period = i18n.T("%v for which «%s» held the case", period, ruling.HeldBy)
+		period = i18n.T("%v during which «%s» was the assignee", period, ruling.HeldBy)
 	}
 	if ruling.Charge != "" {
 		return i18n.T("charged %v to the unit «%s» (entry %d)", period, ruling.Charge, entry.Seq)

@@ -107,7 +107,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 
 	// A command that a seal covered, and that is said to have survived a restore, cannot be newer than that seal.
 	if broken := a.brokenCheckpointOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
-		why := i18n.T("it is dated %s and said to have survived a restore, but another entry had its position before", a.minute(dated))
+		why := i18n.T("the entry is dated %s and is recorded as having survived a restore, but a checkpoint shows that another entry had its position in the log", a.minute(dated))
 		d := a.checkpointDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
 		if err := failed(auditview.CheckCheckpointLog, d); err != nil {
 			return err
@@ -117,7 +117,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	// A command that the log has after a restore or a move cannot be older than that. If the log has passed none,
 	// times.epoch is zero, and no date is before it.
 	if isDatedBefore(times.epoch) {
-		why := i18n.T("it is dated %s, but was entered after the restore of %s", a.minute(dated), a.minute(times.epoch))
+		why := i18n.T("the entry is dated %s, but was recorded after the database was restored at %s", a.minute(dated), a.minute(times.epoch))
 		if err := failed(auditview.CheckRestore, a.entryDiscrepancy(leaf, why)); err != nil {
 			return err
 		}
@@ -130,7 +130,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 		times.outOfOrder++
 		return nil
 	}
-	why := i18n.T("it is dated %s, but was entered after an entry of %s", a.minute(dated), a.minute(times.latest))
+	why := i18n.T("the entry is dated %s, but was recorded after an entry dated %s", a.minute(dated), a.minute(times.latest))
 	return failed(auditview.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
@@ -159,7 +159,7 @@ func (a *audit) backdated(
 		}
 	}
 
-	d.Message = i18n.T("it is dated %s, but was entered later", a.minute(dated))
+	d.Message = i18n.T("the entry is dated %s, but was recorded later", a.minute(dated))
 	return failed(auditview.CheckCheckpointTime, a.checkpointDiscrepancy(d, lacking, lacking, covering))
 }
 
@@ -197,9 +197,9 @@ func (a *audit) auditKindOfClock() error {
 		return nil
 	}
 
-	why := i18n.T("the district began on a virtual clock, on which anybody can choose a date, but the database now has the real one")
+	why := i18n.T("the district was created under a virtual clock, which lets anybody choose the date, but the database now uses the real clock")
 	if a.isVirtual {
-		why = i18n.T("the district began on the real clock, but the database has a virtual one, on which anybody can choose a date")
+		why = i18n.T("the district was created under the real clock, but the database now uses a virtual clock, which lets anybody choose the date")
 	}
 	return failed(auditview.CheckClock, a.discrepancy("", 1, why))
 }

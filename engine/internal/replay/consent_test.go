@@ -39,7 +39,7 @@ func TestAuditChecksConsentToCaseFromAnotherDistrict(t *testing.T) {
 			}})
 
 			verdict := auditOf(t, s, nil)
-			if verdict.OK || strings.Contains(verdict.FirstDiscrepancy.English, "did not consent") == x.hasConsented {
+			if verdict.OK || strings.Contains(verdict.FirstDiscrepancy.English, "had not agreed to accept cases") == x.hasConsented {
 				t.Errorf("audit finds %+v; want a discrepancy, about missing consent: %t", verdict.FirstDiscrepancy, !x.hasConsented)
 			}
 		})

@@ -54,7 +54,7 @@ func TestANoticeThatTheParentNeverSentIsCaught(t *testing.T) {
 			w.play(x.steps...)
 
 			v := auditOf(t, s, nil)
-			if v.OK == x.isCaught || (!v.OK && !strings.Contains(v.FirstDiscrepancy.English, "has not made this change")) {
+			if v.OK == x.isCaught || (!v.OK && !strings.Contains(v.FirstDiscrepancy.English, "the parent case made no such change")) {
 				t.Errorf("the audit:\n%s", render.Text(v, "en"))
 			}
 		})

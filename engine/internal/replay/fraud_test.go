@@ -71,7 +71,7 @@ var frauds = []attack{
 		s.db.exec(s, "update @cases set sweep_at = at where sweep_at is not null") // too early only costs a sweep
 		s.onBoth("")
 		s.db.exec(s, "update @cases set sweep_at = null")
-		s.onBoth(auditview.CheckSummary, "its timers would not fire on time")
+		s.onBoth(auditview.CheckSummary, "timers are scheduled for the wrong time")
 	}},
 	{"an entry is deleted, and a report meets the gap", func(s *scene) {
 		s.wantOnTime(1)
@@ -91,27 +91,27 @@ var frauds = []attack{
 		s.onBoth("", weekFigures)
 		s.db.exec(s, "update @tally set late = 0")
 		s.wantOnTime(1) // a ward counts from its journals
-		s.onBoth(auditview.CheckSummary, "the totals for overviews")
+		s.onBoth(auditview.CheckSummary, "the stored totals for the overview")
 	}},
 	{"a unit's excess is removed from the totals", func(s *scene) {
 		s.db.exec(s, "update @total set excess = 0, over = 0")
-		s.isCaught(s.checkpoints, auditview.CheckSummary, "the totals for overviews")
+		s.isCaught(s.checkpoints, auditview.CheckSummary, "the stored totals for the overview")
 	}},
 	{"a month is hidden from overviews", func(s *scene) {
 		s.db.exec(s, "delete from @revision")
-		s.isCaught(s.checkpoints, auditview.CheckSummary, "the totals for overviews")
+		s.isCaught(s.checkpoints, auditview.CheckSummary, "the stored totals for the overview")
 	}},
 	{"the figures of a late case are replaced by those of a punctual one", func(s *scene) {
 		late := s.summaryOf("late")
 		late.Figures = s.summaryOf("good").Figures
 		s.forge(late)
-		s.onBoth(auditview.CheckSummary, "the figures of the case are not those of its account")
+		s.onBoth(auditview.CheckSummary, "the case's stored statistics do not match the time breakdown that its journal gives")
 	}},
 	{"the figures of a late case are moved to another month", func(s *scene) {
 		late := s.summaryOf("late")
 		late.CountsIn = "2026-02"
 		s.forge(late)
-		s.onBoth(auditview.CheckSummary, "the figures of the case are not those of its account")
+		s.onBoth(auditview.CheckSummary, "the case's stored statistics do not match the time breakdown that its journal gives")
 	}},
 	{"the excess of an open case is kept from growing", func(s *scene) {
 		early := s.summaryOf("idle")
@@ -121,11 +121,11 @@ var frauds = []attack{
 		forged := s.summaryOf("idle")
 		forged.Figures = early.Figures
 		s.forge(forged)
-		s.onBoth(auditview.CheckSummary, "the figures of the case are not those of its account")
+		s.onBoth(auditview.CheckSummary, "the case's stored statistics do not match the time breakdown that its journal gives")
 
 		forged.CountedAt = early.CountedAt
 		s.forge(forged)
-		s.onBoth(auditview.CheckSummary, "would not be counted again")
+		s.onBoth(auditview.CheckSummary, "are not scheduled for their daily update")
 
 		s.forge(early) // a server renews it in its next round
 		s.onBoth("")
@@ -154,7 +154,7 @@ var frauds = []attack{
 			from @summary where outcome <> '' and not late`)
 		s.recount()
 		s.wantOnTime(1) // a ward counts from its journals
-		s.onBoth(auditview.CheckSummary, "case lists have the case, but it has no journal")
+		s.onBoth(auditview.CheckSummary, "the case appears in case lists, but has no journal")
 	}},
 	{"an entry stays in the sealed log, but is hidden from its case", func(s *scene) {
 		if s.db.schema != "" {
@@ -171,7 +171,7 @@ var frauds = []attack{
 			s.db.exec(s, "drop table earlier_"+table)
 		}
 		s.db.exec(s, "update journal set case_id = cast($1 as blob) where case_id = unhex($1, '-') and seq > 3", id("idle"))
-		s.isCaught(s.checkpoints, auditview.CheckRules, "the entries that the cases show are not those of the district's log")
+		s.isCaught(s.checkpoints, auditview.CheckRules, "the entries in the cases' journals do not match the entries in the district's log")
 	}},
 	{"a summary is passed off as not yet renewed", func(s *scene) {
 		s.db.exec(s, "delete from @reader where reader = 'summary'") // the summaries lag behind
@@ -197,7 +197,7 @@ var frauds = []attack{
 		s.forge(late)
 		s.db.exec(s, "delete from @summary where late")
 		s.recount()
-		s.passes("late cases that the stored totals have not counted for more than a day: 1 (ward-260302-0002)")
+		s.passes("late cases that have been missing from the stored totals for more than a day: 1 (ward-260302-0002)")
 	}},
 	{"a summary is passed off as newer than the audit", func(s *scene) {
 		s.db.exec(s, "update @summary set seq = seq + 1, late = false")
@@ -208,7 +208,7 @@ var frauds = []attack{
 		s.db.exec(s, "delete from @reader where reader = 'summary'")
 		s.db.exec(s, "update @summary set opened_at = changed_at, late = false where late")
 		s.recount()
-		s.onBoth(auditview.CheckSummary, "another date of receipt")
+		s.onBoth(auditview.CheckSummary, "a different date of receipt")
 	}},
 	{"a summary is kept from being renewed", func(s *scene) {
 		o := newOffice(s)
@@ -240,7 +240,7 @@ var frauds = []attack{
 		s.db.exec(s, "insert into copy select 1, max(last_at), 1 from district")
 		defer s.db.exec(s, "delete from copy")
 		s.db.exec(s, "delete from private where case_id = (select min(case_id) from cases)")
-		s.isCaught(nil, auditview.CheckRules, "an audit copy has no personal values")
+		s.isCaught(nil, auditview.CheckRules, "an audit copy must contain no personal data")
 	}},
 	{"a summary is passed off as that of an older release", func(s *scene) {
 		s.db.exec(s, "update @summary set edition = 0, late = false")
@@ -272,10 +272,10 @@ var frauds = []attack{
 
 		s.rewrite(week()[:1])
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore of 05/03/2026 11:00 has lost sealed history of ward (journal entries: 11;")
+		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore of 05/03/2026 11:00 lost checkpointed history of ward (journal entries: 11;")
 		code := verdicts[0].Losses[0].Code
 		accepted, unknown := verdicts[1].Accept(code, "other")
-		if expect(s, accepted, "", "sealed entries gone: 11"); !slices.Equal(unknown, []string{"other"}) {
+		if expect(s, accepted, "", "lost entries that a checkpoint covered: 11"); !slices.Equal(unknown, []string{"other"}) {
 			s.Errorf("unknown codes: %v", unknown)
 		}
 
@@ -289,17 +289,17 @@ var frauds = []attack{
 		s.onBoth("")
 		s.rewrite(week())
 		s.play(recordRestore(thursday.Add(3*time.Hour), "chi"))
-		s.onBoth(auditview.CheckLost, "journal entries: 0; register records: ")
+		s.onBoth(auditview.CheckLost, "journal entries: 0; configuration log records: ")
 	}},
 	{"two witnesses get different histories", func(s *scene) {
 		s.play(witness(thursday.Add(time.Hour))) // a second witness of the same history
-		s.onBoth("", "according to 4 seals")
+		s.onBoth("", "according to 4 checkpoints")
 
 		first := s.checkpoints["ward"]
 		s.checkpoints = archive{}
 		s.rewrite(without(week(), "idle"))
 		s.play(witness(thursday.Add(2 * time.Hour)))
-		s.onBoth("", "according to 1 seal") // the second witness alone sees nothing
+		s.onBoth("", "according to 1 checkpoint") // the second witness alone sees nothing
 		s.checkpoints["ward"] = append(first, s.checkpoints["ward"]...)
 		s.onBoth(auditview.CheckCheckpointLog)
 	}},
@@ -350,8 +350,8 @@ var frauds = []attack{
 		expect(s, withFiles(overwrite), auditview.CheckRules, "is not the one that was submitted")
 		gone := withFiles(os.Remove)
 		text := render.Text(gone, i18n.EN)
-		isIncomplete := strings.HasPrefix(text, "INCOMPLETE: 1 document with no file here.")
-		isListed := strings.Contains(text, "To be explained") &&
+		isIncomplete := strings.HasPrefix(text, "INCOMPLETE: 1 document whose file is not stored here.")
+		isListed := strings.Contains(text, "Needs an explanation") &&
 			strings.Contains(text, "although no entry records an erasure: 1 (ward-260305-0001)")
 		if gone.OK || !isIncomplete || !isListed {
 			s.Errorf("without the file, OK is %v:\n%s", gone.OK, text)

@@ -236,7 +236,7 @@ func TestAForgedOpeningIsCaught(t *testing.T) {
 			p, err := w.engine.Operator().Procedure(w.Context(), "permit", 2)
 			must(w, err)
 			e.Opening.Version, e.Opening.RulesHash = 2, p.RulesHash
-		}, "had never run"},
+		}, "had never put in force"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := inMemory()

@@ -78,7 +78,7 @@ func TestOldCopyIsCountedAsOfNewestCheckpoint(t *testing.T) {
 	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
 	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
 		v := expect(t, auditOf(t, old, w.checkpoints), "",
-			"Counted as of 02/03/2026 10:00. The database is dated 02/03/2026 10:00, and the newest seal was received on 02/03/2026 09:00.")
+			"Figures are as of 02/03/2026 10:00. The database is dated 02/03/2026 10:00, and the newest checkpoint was received on 02/03/2026 09:00.")
 		if !v.AsOf.Equal(copied) || v.Figures[0].Overdue != 0 {
 			t.Errorf("under an older seal: as of %v, %+v", v.AsOf, v.Figures)
 		}
@@ -87,7 +87,7 @@ func TestOldCopyIsCountedAsOfNewestCheckpoint(t *testing.T) {
 		again.Received = friday
 		w.checkpoints["ward"] = append(w.checkpoints["ward"], again)
 		v = expect(t, auditOf(t, old, w.checkpoints), "",
-			"Counted as of 06/03/2026 09:00. The database is dated 02/03/2026 10:00, and the newest seal was received on 06/03/2026 09:00.")
+			"Figures are as of 06/03/2026 09:00. The database is dated 02/03/2026 10:00, and the newest checkpoint was received on 06/03/2026 09:00.")
 		if !v.AsOf.Equal(friday) || v.Figures[0].Overdue != 1 {
 			t.Errorf("under a newer seal: as of %v, %+v", v.AsOf, v.Figures)
 		}
@@ -111,7 +111,7 @@ func TestCheckpointOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
 	}
 	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
 	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
-		v := expect(t, auditOf(t, old, w.checkpoints), "", "A seal advances the time only for its own district.")
+		v := expect(t, auditOf(t, old, w.checkpoints), "", "A newer checkpoint advances the as-of time only for its own district.")
 		for _, figures := range v.Figures {
 			if figures.Overdue != 0 {
 				t.Errorf("figures = %+v, want no overdue case", figures)

@@ -35,7 +35,7 @@ type Verified struct {
 
 var errMalformedProof = i18n.NewError("the file has a field that is unknown, missing or malformed")
 
-var errNoProof = i18n.NewError("it is not a motcua proof")
+var errNoProof = i18n.NewError("the file is not a motcua proof")
 
 // incompatibleFormat is that of the proofs of [store.LastIncompatibleRelease] and of the releases before it. This
 // program could misread their entries, so it must neither accept nor reject them.
@@ -94,12 +94,12 @@ func checkFormat(file []byte) error {
 func (v *verifier) checkWitness(kept []checkpoint.Kept) error {
 	i := slices.IndexFunc(kept, func(k checkpoint.Kept) bool { return k.Body == v.checkpoint.Body && k.Key == v.checkpoint.Key })
 	if i < 0 {
-		return i18n.NewError("the witness does not have this seal")
+		return i18n.NewError("the proof's checkpoint is not among those that the witness has saved")
 	}
 
 	// The district's key is that of the first seal that the witness received.
 	if kept[i].Contradicts || kept[i].Key != kept[0].Key {
-		return i18n.NewError("this seal contradicts one that the witness had received before")
+		return i18n.NewError("the proof's checkpoint contradicts an earlier checkpoint that the witness has saved")
 	}
 	v.doc.Received = &kept[i].Received
 
@@ -140,7 +140,7 @@ func (v *verifier) parse() error {
 
 	v.checkpoint, err = checkpoint.Parse(v.proof.Checkpoint)
 	if err != nil {
-		return i18n.NewError("the seal: %v", err)
+		return i18n.NewError("the checkpoint: %v", err)
 	}
 	v.doc = auditview.ProofCheck{
 		District: v.checkpoint.District,
@@ -163,7 +163,7 @@ func (v *verifier) checkEntries() error {
 		seq := int64(i) + 1
 		hash := canonical.Hash(leaf.Bytes)
 		if !checkpoint.Hashes(leaf.Proof).Includes(v.checkpoint.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number)) {
-			return entryFailure(seq, i18n.T("the seal does not cover it under this case number"))
+			return entryFailure(seq, i18n.T("the checkpoint does not cover this entry under this case number"))
 		}
 		err := chain.Add(canonical.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})
 		if broken, ok := errors.AsType[*canonical.ChainError](err); ok { // Add has no other error
@@ -191,12 +191,12 @@ func (v *verifier) checkEntries() error {
 		v.doc.Entries = append(v.doc.Entries, verifiedEntry(&entry, &folded))
 	}
 	if len(v.entries) == 0 { // the loop has then checked nothing against the seal
-		return i18n.NewError("it has no entries")
+		return i18n.NewError("the proof has no entries")
 	}
 
 	isHashOf := func(rulesHash, definition string) bool { return rulesHash == procedure.RulesHashOf([]byte(definition)) }
 	if !slices.EqualFunc(migratedTo, v.proof.Migrations, isHashOf) {
-		return i18n.NewError("the definitions are not those of the versions that the case migrated to")
+		return i18n.NewError("the procedure definitions in the proof do not match the versions that the case migrated to")
 	}
 	return nil
 }
@@ -205,10 +205,10 @@ func (v *verifier) checkEntries() error {
 // the procedure and its version from there.
 func (v *verifier) checkOpening(opening *journal.Opening) error {
 	if opening == nil || opening.District != v.checkpoint.District {
-		return entryFailure(1, i18n.T("it does not open a case of the seal's district"))
+		return entryFailure(1, i18n.T("this entry does not open a case in the checkpoint's district"))
 	}
 	if opening.RulesHash != procedure.RulesHashOf([]byte(v.proof.Definition)) {
-		return i18n.NewError("the definition is not that of the case's procedure")
+		return i18n.NewError("the procedure definition in the proof does not match the case's procedure")
 	}
 
 	v.doc.Procedure = opening.Procedure
@@ -256,7 +256,7 @@ func (v *verifier) checkTexts() error {
 
 	isHashOf := func(textsHash, texts string) bool { return textsHash == procedure.TextsHashOf([]byte(texts)) }
 	if !slices.EqualFunc(textsHashes, v.proof.Texts, isHashOf) {
-		return i18n.NewError("the texts are not those of the case's procedure")
+		return i18n.NewError("the procedure texts in the proof do not match the case's procedure")
 	}
 	return nil
 }
@@ -264,7 +264,7 @@ func (v *verifier) checkTexts() error {
 // checkRecords checks that the seal covers each calendar and unit, and that each entry's calendar is among them.
 func (v *verifier) checkRecords() error {
 	notCovered := func(position int64) error {
-		return i18n.NewError("register, record %d: the seal does not cover this calendar or unit", position)
+		return i18n.NewError("configuration log, record %d: the checkpoint does not cover this calendar or unit", position)
 	}
 
 	var records []configlog.Record
@@ -289,7 +289,7 @@ func (v *verifier) checkRecords() error {
 
 	excerpt, err := configlog.Excerpt(v.checkpoint.District, records)
 	if err != nil {
-		return i18n.NewError("register: %v", canonical.Unreadable(err))
+		return i18n.NewError("configuration log: %v", canonical.Unreadable(err))
 	}
 	for i := range v.entries {
 		if entry := &v.entries[i]; excerpt.Calendar(entry.Calendar) == nil {

@@ -101,9 +101,9 @@ func TestVerifyAcceptsProofAndRejectsEveryAlteration(t *testing.T) {
 	v, err := audit.VerifyProof(file, w.checkpoints)
 	must(t, err)
 	for lang, texts := range map[i18n.Lang][]string{i18n.EN: {
-		"Proved: a seal of ward covers the following 6 entries of case ward-260302-0002.", "Permit, version 1",
+		"Proved: a checkpoint of ward covers the following 6 entries of case ward-260302-0002.", "Permit, version 1",
 		"Limit: 2 working days from 02/03/2026 09:01; due 04/03/2026 17:00; stopped 05/03/2026 09:00 — overdue", "Legal basis:  Luật",
-		"held by Office", `Name: "Lê Thị late"`, "The witness received this seal at 05/03/2026 10:00.",
+		"held by Office", `Name: "Lê Thị late"`, "The witness received this checkpoint at 05/03/2026 10:00.",
 	}, i18n.VI: {"Thời hạn: 2 ngày làm việc từ 02/03/2026 09:01; hạn 04/03/2026 17:00", "đơn vị xử lý: Văn phòng", `Tên: "Lê Thị late"`}} {
 		for _, want := range texts {
 			if text := render.Text(v, lang); !strings.Contains(text, want) {
@@ -186,7 +186,7 @@ func TestIndependentPythonCheckerAgreesOnProofs(t *testing.T) {
 	testenv.NeedFull(t)
 	example, err := os.ReadFile("testdata/proof.json")
 	must(t, err)
-	if v, err := audit.VerifyProof(example, nil); err != nil || !strings.Contains(render.Text(v, i18n.EN), "This file lacks the texts") {
+	if v, err := audit.VerifyProof(example, nil); err != nil || !strings.Contains(render.Text(v, i18n.EN), "This proof file does not include the procedure's texts") {
 		t.Errorf("the example: %+v, %v", v, err)
 	}
 	python := testenv.Program(t, "python3")

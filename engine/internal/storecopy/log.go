@@ -331,7 +331,7 @@ func (c *copier) rebuildRow(
 ) (store.Row, error) {
 	isLost := original.Seq == 0
 	if isLost && c.options.ForAudit { // an audit copy must not repair anything
-		why := i18n.T("the case has a journal, but its row is lost")
+		why := i18n.T("the case has a journal, but its row in the table of cases is missing")
 		return store.Row{}, &store.CorruptError{District: log.Name, Case: change.id, Why: why}
 	}
 	if original.Seq < change.seq() {

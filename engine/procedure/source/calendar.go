@@ -101,7 +101,7 @@ func (d *calendarFile) setLocalTime(r *reader) {
 		// A calendar counts offsets in minutes, but some zones had offsets with seconds before 1972.
 		inWholeMinutes := d.zone.copyTo(&d.Data)
 		if !inWholeMinutes {
-			r.addError("C04", "from").Message = i18n.T("the zone's offset was not in whole minutes then; let the calendar begin later")
+			r.addError("C04", "from").Message = i18n.T("on this date, the time zone's offset from UTC was not a whole number of minutes; let the calendar begin later")
 			return
 		}
 	}

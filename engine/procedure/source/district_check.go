@@ -137,7 +137,7 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		legal := def.Legal
 		switch {
 		case on < legal.From:
-			diag := check.report(pathOf(&p), "version %d of «%s» takes effect on %s, and no case opens under it before",
+			diag := check.report(pathOf(&p), "version %d of «%s» takes effect on %s; no case can be opened under it before then",
 				p.Version, p.Name, legal.From)
 			diag.Warning = true
 		case legal.To != 0 && on > legal.To: // rules without an end have no To
@@ -259,7 +259,7 @@ func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string,
 	for _, unit := range units {
 		isForeign := strings.Contains(unit, ":") // written district:unit
 		if isForeign && acts(m, role) {
-			c.report(at, "role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district",
+			c.report(at, "role «%s» owns steps or takes transitions, so it cannot be bound to «%s» of another district; name a unit of this district",
 				role, unit)
 		}
 	}
@@ -319,7 +319,7 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			consents := c.hasConsentOf(district, other)
 			switch {
 			case !consents && !isDelegation:
-				c.report(at, "«%[1]s» does not consent to this district, so no case arrives there; it must be in the same province, or name «%[2]s» under answers",
+				c.report(at, "«%[1]s» does not accept cases from this district, so none will arrive there; it must be in the same province, or list «%[2]s» under answers in its file",
 					district, c.file.District).Warning = true
 			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit, or its successor, exists, so nothing is wrong
 			case consents:

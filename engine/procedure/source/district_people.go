@@ -129,7 +129,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 
 // warnOfOnlyOfficer warns that the only officer who may make a move is barred from it after making an earlier one.
 func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, transition, earlier i18n.Text) {
-	diag := c.report(pathOf(p), "only %s may make the move «%s», so nobody can make it in a case where they also did «%s»; add another officer",
+	diag := c.report(pathOf(p), "only %s may take the transition «%s», so nobody can take it in a case where that officer also did «%s»; add another officer",
 		c.file.Mention(officer), transition, earlier)
 	diag.Warning = true
 }
@@ -223,7 +223,7 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		at := indexPath("continues", i)
 		before, people := inForce(name)
 		if name == c.file.District || slices.Contains(c.file.Continues[:i], name) {
-			c.report(at, "remove «%s» here: a district cannot continue itself, or list the same district twice", name)
+			c.report(at, "remove «%s» from continues, which cannot list this district itself, or the same district twice", name)
 			continue
 		}
 		if before == nil {
@@ -236,7 +236,7 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		successor := before.ContinuedBy()
 		hasOtherSuccessor := successor != "" && successor != c.file.District
 		if hasOtherSuccessor && !slices.Contains(c.file.Continues, successor) {
-			c.report(at, "«%[1]s» is already continued by «%[2]s»; write continues: [%[2]s] if that district is also being merged, or remove «%[1]s»",
+			c.report(at, "«%[1]s» has already been merged into «%[2]s»; write continues: [%[2]s] if that district is also being merged, or remove «%[1]s»",
 				name, successor)
 			continue
 		}
@@ -296,7 +296,7 @@ func (c *districtCheck) checkReusedIDs(at, district string, before map[string]or
 		namesDiffer := i18n.Fold(here.Name) != i18n.Fold(earlier.Name)
 		hasSameLogin := here.Login != "" && here.Login == earlier.Login
 		if namesDiffer && !hasSameLogin && !c.hasDiagnostic("continues", "continues") {
-			c.report(at, "«%s» is %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
+			c.report(at, "the id «%s» already belongs to %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
 		}
 	}
 }

@@ -174,7 +174,7 @@ func TestNewBindingNeedsOfficersAndRemovedUnitNeedsSuccessor(t *testing.T) {
 			"  mot-cua: {" + title + "officers: {an: desk}}\n  ubnd: {" + title + "officers: {an: signer}}\n",
 			nil,
 			0,
-			"only «an» may make the move «Sign»",
+			"only «an» may take the transition «Sign»",
 		},
 		{"one more unit", whole + "  moi: {" + title + "head: an}\n", now.Latest(), 0, ""},
 		{"nobody takes over", strings.ReplaceAll(whole, "ubnd", "uy-ban"), now.Latest(), 1, `add succeeds: ["ubnd"]`},

@@ -33,8 +33,8 @@ var (
 	hintTab         = i18n.T("indent with spaces, not tabs")
 	hintUnquote     = i18n.T("write the number without quotes")
 	hintBool        = i18n.T("write true or false, without quotes")
-	hintSupplier    = i18n.T("its own file has errors; lint that file")
-	hintChild       = i18n.T("the child's own file has errors; lint that file")
+	hintSupplier    = i18n.T("that procedure's file has errors; lint that file")
+	hintChild       = i18n.T("the child procedure's file has errors; lint that file")
 )
 
 func hintDidYouMean(name string) i18n.Text {

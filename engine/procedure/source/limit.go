@@ -239,9 +239,9 @@ func limitHint(n *node) i18n.Text {
 	case strings.Contains(s, "\u00a0"):
 		return hintNoBreak
 	case grouped.MatchString(s):
-		return i18n.T("three digits after the point could be thousands; leave the point out, or write hours")
+		return i18n.T("a number with three digits after the point is ambiguous, because the point could separate thousands; leave the point out, or give the limit in hours")
 	case fraction.MatchString(s):
-		return i18n.T("months have no fractions; write days")
+		return i18n.T("a number of months cannot have a fraction; give the limit in days")
 	case timeOfDay.MatchString(s):
 		m := timeOfDay.FindStringSubmatch(s)
 		return i18n.T("write the time of day as «%02s:%02s»", m[1], m[2])

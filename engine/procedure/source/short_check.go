@@ -62,7 +62,7 @@ func (s *shortForm) checkStepNames(r *reader) {
 		// stopped there.
 		switch {
 		case isHandOver && (hasTime || hasWork):
-			r.addError("C10 reserved", path).Hint = i18n.T("collect is the wait for the applicant, whose time is not counted")
+			r.addError("C10 reserved", path).Hint = i18n.T("the name collect is reserved for the step in which the applicant collects the result, whose time is not counted")
 		case !isHandOver && isTemplateName(name):
 			r.addError("C10 reserved", path)
 		}
@@ -112,7 +112,7 @@ func checkWait(r *reader, row *step, path string) {
 	}
 
 	if row.isAtOffice() {
-		forbid("at", i18n.T("a wait is not the work of an office; give the office a step of its own"))
+		forbid("at", i18n.T("a waiting step cannot be done by an office; give the office a separate step"))
 	}
 	if row.decides {
 		forbid("decides", i18n.T("a wait cannot decide the case; choose the step that approves or signs the result"))
@@ -127,7 +127,7 @@ func checkWait(r *reader, row *step, path string) {
 		forbid("within", i18n.T("a wait for a date needs its length, such as «15 days»"))
 	}
 
-	endsByItself := i18n.T("a wait for a date ends by itself, so nobody brings or issues anything; use the next step for that")
+	endsByItself := i18n.T("a step that waits for a date ends automatically, so it cannot take or issue documents; do that in the next step")
 	switch {
 	case len(row.issues) > 0: // first, because an issued document is among the needs too
 		forbid("issues", endsByItself)

@@ -19,7 +19,7 @@ import (
 
 // closeDays closes the office on one day or on several in a row, all day or for one session.
 func (c *change) closeDays() error {
-	c.title = c.Tr("Close a day")
+	c.title = c.Tr("Add a day off")
 	c.lead = c.Tr("The due dates of open cases are recalculated.")
 
 	closure, first := c.askClosure()
@@ -30,7 +30,7 @@ func (c *change) closeDays() error {
 
 	for day := closure.From; day <= closure.To; day++ {
 		if hasClosureOn(c.file.Closures, day) {
-			first.Refuse("%s is closed already; to change that, open it again first.", c.Cal.Zone().FormatDate(day))
+			first.Refuse("%s is already a day off. To change it, remove that day off first.", c.Cal.Zone().FormatDate(day))
 		}
 		closed := calendar.Closure{Date: day, Hours: closure.Hours, Title: closure.Reason}
 		c.file.Closures = append(c.file.Closures, closed)
@@ -41,7 +41,7 @@ func (c *change) closeDays() error {
 // askClosure asks for the days, the hours and the reason of a closure. first is the input for its first day.
 func (c *change) askClosure() (closure admin.Closure, first *forms.Input) {
 	first = c.Ask("date", "date", c.Tr("Date"), "").Required()
-	last := c.Ask("to", "date", c.Tr("Last day"), "").WithHint(c.Tr("If there are several."))
+	last := c.Ask("to", "date", c.Tr("Last day"), "").WithHint(c.Tr("If the office is closed for several days."))
 	closure.From = first.Date()
 	closure.To = cmp.Or(last.Date(), closure.From)
 	if !isClosablePeriod(closure.From, closure.To) {
@@ -88,7 +88,7 @@ func (c *change) reopenDay() error {
 		return errGone
 	}
 
-	c.title = c.Tr("Open %s again", c.Cal.Zone().FormatDate(day))
+	c.title = c.Tr("Remove the day off on %s", c.Cal.Zone().FormatDate(day))
 	c.lead = c.Tr("The due dates of open cases may move earlier.")
 	c.file.Closures = slices.Delete(c.file.Closures, i, i+1)
 	return nil
@@ -128,7 +128,7 @@ func (c *change) editYear() error {
 	}
 
 	c.title = c.Tr("Days off of %d", year)
-	c.lead = c.Tr("The common calendar has this year's holidays. List only additional days off.")
+	c.lead = c.Tr("The shared calendar already has this year's holidays. List only additional days off.")
 	// In an announced year the file has all the holidays, and not just additions to the common calendar.
 	if slices.Contains(file.Announced, year) {
 		c.lead = c.Tr("Make this match the official announcement. Office hours do not change.")
@@ -137,7 +137,7 @@ func (c *change) editYear() error {
 	february := func(day int) string { return zone.FormatDate(calendar.DateOf(year, time.February, day)) }
 	off := c.AskLines("closed", c.Tr("Days off"), formatClosures(closed, c.Lang, zone)).
 		WithHint(c.Tr("One period on each line, like: %s - %s Lunar New Year", february(14), february(18)))
-	swapped := c.AskLines("worked", c.Tr("Days worked by swap"), strings.Join(swaps, "\n")).
+	swapped := c.AskLines("worked", c.Tr("Make-up working days"), strings.Join(swaps, "\n")).
 		WithHint(c.Tr("One day on each line, like: %s instead of %s", february(20), february(19)))
 
 	// The answers replace what the file has for the year, except the closures of part of a day. The days off come
@@ -242,7 +242,7 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 		case day.Year() != year || dayOff == 0:
 			in.Refuse("Cannot read «%s». Write the day that is worked, and then the day off.", line)
 		case !isListed && (isWeekend || c.Cal.Hours(dayOff) != nil):
-			in.Refuse("«%s»: the second date must be the day off; list it above, too.", line)
+			in.Refuse("«%s»: the second date must be a day off. Add it to the days off above.", line)
 		}
 		// A refused swap does no harm here: the file is not loaded while an input has a problem.
 		c.file.Worked = append(c.file.Worked, swap)

@@ -219,7 +219,7 @@ func (s *setup) askStaff() {
 	}
 	if len(rows) > maxStaff {
 		rows = rows[:maxStaff]
-		in.Refuse("Only the first %d people are taken; add the others later.", maxStaff)
+		in.Refuse("Only the first %d people are added; add the others later.", maxStaff)
 	}
 
 	s.mergeUnits(rows)
@@ -456,7 +456,7 @@ func (s *setup) completeStaff() {
 			return other.Name == member.Name && other.Login != member.Login
 		})
 		if hasNamesake {
-			remarks = append(remarks, s.Tr("duplicate name: if it is one person, remove a row"))
+			remarks = append(remarks, s.Tr("duplicate name: if both rows are the same person, remove one"))
 		}
 
 		hasRole := slices.ContainsFunc(s.file.Units, func(u organisation.Unit) bool { return u.HasMember(member.Login) })
@@ -504,7 +504,7 @@ func (s *setup) finish(administrator string) error {
 	// The form sends back as "warned" the warnings that it has shown, so a second Finish accepts them.
 	isNewWarning := func(warning string) bool { return !slices.Contains(s.Posted["warned"], warning) }
 	if slices.ContainsFunc(s.page.Warnings, isNewWarning) {
-		return ui.BadRequest(nil, "nothing is recorded yet: fix this, or press Finish again to leave it as it is")
+		return ui.BadRequest(nil, "nothing is recorded yet: fix the warnings shown, or press Finish again to accept them")
 	}
 
 	return s.create(administrator)

@@ -39,9 +39,9 @@ func (s *setup) askHours() {
 
 // askContact asks how applicants reach the desk. It must follow the roles, which say where the desk is.
 func (s *setup) askContact() {
-	phone := s.Ask("phone", "tel", s.Tr("The desk's telephone"), "").WithHint(s.Tr("Applicants see it."))
-	address := s.Ask("address", "text", s.Tr("The desk's address"), "").WithHint(s.Tr("Applicants see it."))
-	email := s.Ask("email", "email", s.Tr("The desk's e-mail"), "").WithHint(s.Tr("Applicants' replies go there."))
+	phone := s.Ask("phone", "tel", s.Tr("The desk's telephone"), "").WithHint(s.Tr("Shown to applicants."))
+	address := s.Ask("address", "text", s.Tr("The desk's address"), "").WithHint(s.Tr("Shown to applicants."))
+	email := s.Ask("email", "email", s.Tr("The desk's e-mail"), "").WithHint(s.Tr("Applicants' replies go to this address."))
 	s.page.Contact = []*forms.Input{phone, address, email}
 
 	for _, unit := range s.deskUnits() {

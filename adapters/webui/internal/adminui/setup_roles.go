@@ -222,10 +222,10 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 		named = roles[i]
 	}
 
-	label := c.Tr("Which unit has «%s»?", named.Title.In(c.Lang))
+	label := c.Tr("Which unit has the role «%s»?", named.Title.In(c.Lang))
 	suggestion := suggest(neededRole{Named: procedure.Named{Name: body}})
 	in := c.Choose("role."+body, label, suggestion, "", units).Required()
-	in.WithHint(c.Tr("Its head gets the rank of head, the others that of officer"))
+	in.WithHint(c.Tr("The unit's head gets the role of head, and its other staff get the role of officer"))
 
 	unit := in.Value()
 	if unit != "" && unit != ui.OutsideUnit {
@@ -377,7 +377,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
 		askOfficer(ui.OutsideUnit, c.Tr("Who enters the answers of outside bodies?"),
-			c.Tr("Only for the roles that you gave to «Outside bodies»; the desk enters the answers in interlinked cases. The waiting time does not count against your offices."))
+			c.Tr("This applies only to roles that you gave to «Outside bodies». In interlinked cases, the desk enters the answers. The waiting time is not charged to your units."))
 	}
 	if staff < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
 		askOfficer(outsideSecond, c.Tr("Second person"), c.Tr("Some steps must be entered by a second person."))

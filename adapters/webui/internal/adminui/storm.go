@@ -34,7 +34,7 @@ func (a *Administration) CloseDistricts() error {
 	closure.Districts = picker.Values
 
 	page := &changePage{
-		adminLayout: a.newAdminLayout(a.Tr("Close several districts")),
+		adminLayout: a.newAdminLayout(a.Tr("Add a day off in several districts")),
 		Lead:        a.Tr("The due dates of open cases are recalculated."),
 		Action:      a.R.URL.RequestURI(),
 		Inputs:      c.All,

@@ -31,7 +31,7 @@ func (c *change) editWard() error {
 // askCode asks for the code with which the numbers of new cases begin.
 func (c *change) askCode() *forms.Input {
 	in := c.Ask("code", "text", c.Tr("The office's code"), c.file.Code)
-	in.WithHint(c.Tr("If any; case numbers begin with it, as in H99.12.07"))
+	in.WithHint(c.Tr("Optional. Case numbers begin with this code, such as H99.12.07"))
 	c.file.Code = strings.ToUpper(in.Value())
 	if slices.ContainsFunc(c.file.Check(), func(f organisation.Diagnostic) bool { return f.Path == "code" }) {
 		in.Refuse("A code has only letters, digits, and dots between them.")
@@ -42,7 +42,7 @@ func (c *change) askCode() *forms.Input {
 // chooseChair asks who the chair is. none is the title of the empty choice.
 func (c *change) chooseChair(current, none string, people []view.Choice) *forms.Input {
 	return c.Choose("chair", c.Tr("Who is the chair?"), current, none, people).WithHint(
-		c.Tr("The chair can read, chase and reassign the cases of all units."))
+		c.Tr("The chair can read and reassign the cases of all units, and send reminders about them."))
 }
 
 // committeeUnit is the id of the unit above all others, if the staff list names no such unit.

@@ -28,7 +28,7 @@ var errNothingMissing = &errs.Error{
 
 var errMissingAndEarlier = &errs.Error{
 	Kind:    errs.ErrInvalid,
-	Message: i18n.T("clear the earlier time of receipt and ask for what is missing first; then correct that time on the page of the case"),
+	Message: i18n.T("clear the earlier time of receipt, and request the missing documents first; then correct the time of receipt on the case's page"),
 }
 
 // askForMissing makes the opening of a posted form an incomplete one, or says why it cannot be.

@@ -193,7 +193,7 @@ func RollOut(req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption ad
 		part.Previewed = digest
 		// The user did confirm, but an answer is faulty, or the preview that they saw is not this one.
 		if form.Posted.Has("sure") {
-			part.Stale = &ui.Banner{Text: req.Tr("The answers or the versions in force have changed since the preview, so nothing was recorded. Check them and confirm.")}
+			part.Stale = &ui.Banner{Text: req.Tr("Your choices or the versions in force have changed since the preview, so nothing was recorded. Check the preview and confirm again.")}
 		}
 	}
 
@@ -211,7 +211,7 @@ func previewAdoption(
 	}
 	adoption.Districts = askWhere(req, part, form, &catalogue)
 	variant := form.Tick("variant", "", nil, []view.Choice{
-		{Value: "yes", Title: req.Tr("The procedures with one code are variants, and run side by side")},
+		{Value: "yes", Title: req.Tr("Procedures that share a code are variants, and can be in force together")},
 	})
 	adoption.IsVariant = variant.Has("yes")
 
@@ -247,7 +247,7 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 	if len(choices) == 1 && choices[0].Value == req.User.District {
 		return []string{req.User.District}
 	}
-	label := req.Tr("The wards of a pilot, or departments")
+	label := req.Tr("Pilot wards or departments")
 	part.Where = form.Tick("district", label, nil, forms.SortedChoices(choices))
 	return part.Where.Values
 }
@@ -275,7 +275,7 @@ func askBindings(
 	for _, role := range unbound {
 		var in *forms.Input
 		if role.IsOffice {
-			none := req.Tr("Leave it to each ward")
+			none := req.Tr("Use each ward's own setting")
 			in = form.Choose("bind."+role.Role, role.Title, "", none, slices.Concat(elsewhere, own))
 		} else {
 			in = askUnitsOf(form, role, own).Required()

@@ -41,7 +41,7 @@ func Migrate(req *ui.Request) error {
 		return err
 	}
 	page.Waive = form.Tick("waive", req.Tr("Waive the steps that the other version lacks"), nil, dropped)
-	page.Waive.WithHint(req.Tr("each case that loses a step names you, for the audit"))
+	page.Waive.WithHint(req.Tr("for the audit, your name is recorded in each case in which a step is waived"))
 	migration.States = map[string]string{}
 	for _, step := range page.Waive.Values {
 		migration.States[step] = "" // Migrate waives a step that maps to ""

@@ -231,7 +231,7 @@ func (v *worksheetView) officeList(rows []int, label string) *forms.Input {
 	offices := append([]string{""}, slices.Sorted(maps.Keys(v.offices))...)
 	return asList(v.field(annexFieldAt, rows, label, row.At), offices, func(at string) string {
 		if at == "" && v.hasActor(rows[0]) {
-			return v.tr("That of the actor")
+			return v.tr("Same as the actor's")
 		}
 		return v.officeTitle(at)
 	})
@@ -259,7 +259,7 @@ func (v *worksheetView) roleList(rows []int, label string) *forms.Input {
 		case owner != "":
 			return v.roleTitle(owner)
 		case v.hasActor(rows[0]):
-			return v.tr("That of the actor")
+			return v.tr("Same as the actor's")
 		}
 		return v.tr("Choose a role") // there is no actor to take it from, as in a step that names nobody
 	})

@@ -65,7 +65,7 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 
 	draft.apply(posted)
 	if draft.acceptsNobody(before.Questions) {
-		return draft.formerFocus(posted), ui.BadRequest(nil, "choose the role that does the step which names nobody")
+		return draft.formerFocus(posted), ui.BadRequest(nil, "a step does not say who does it; choose a role for that step")
 	}
 
 	focus := draft.focus(posted)

@@ -209,7 +209,7 @@ func (v *worksheetView) answer(question *annex.Question) string {
 		return v.roleTitle(row.Owner)
 	}
 	// The user has checked the rows, which accepts them unchanged, and there is no choice to report.
-	return v.tr("Kept as it stands")
+	return v.tr("Accepted unchanged")
 }
 
 // annexActor is the row of an actor, whose office and role hold for every step that names it.

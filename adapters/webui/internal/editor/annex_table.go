@@ -237,8 +237,8 @@ func (v *worksheetView) editor(i int) *rowEditor {
 
 	row := &v.rows[i]
 	rows := []int{i}
-	typedOffice := v.field(annexFieldTypedAt, rows, v.tr("Or another office, in words"), "")
-	typedRole := v.field(annexFieldTypedOwner, rows, v.tr("Or another role, in words"), "")
+	typedOffice := v.field(annexFieldTypedAt, rows, v.tr("Or type another office"), "")
+	typedRole := v.field(annexFieldTypedOwner, rows, v.tr("Or type another role"), "")
 	if row.Kind == annex.KindActor { // its lists of offices and roles are shown outside the editor
 		return &rowEditor{Row: i, Above: -1, Marks: []*forms.Input{typedRole, typedOffice}}
 	}
@@ -266,7 +266,7 @@ func (v *worksheetView) editor(i int) *rowEditor {
 			typedRole,
 			v.officeList(rows, v.tr("Office of this step")),
 			typedOffice,
-			v.field(annexFieldIssues, rows, v.tr("Intermediate result that it issues"), row.Issues),
+			v.field(annexFieldIssues, rows, v.tr("Intermediate result issued in this step"), row.Issues),
 		}
 	}
 	return editor

@@ -56,7 +56,7 @@ func completeRequestForm(req *ui.Request, form *TransitionForm) {
 
 		switch {
 		case choosesRequest && offersAdvice:
-			field.Advice = req.Tr("An office that is asked for a further opinion gets all documents and values.")
+			field.Advice = req.Tr("An office that is asked for a further opinion receives all of the case's documents and data.")
 		case isDue(*field) && offersAdvice:
 			field.Advice = req.Tr("(only for a further opinion)")
 		}

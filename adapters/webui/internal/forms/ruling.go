@@ -50,9 +50,9 @@ func completeRulingForm(req *ui.Request, form *TransitionForm) {
 	for i := range form.Fields {
 		switch field := &form.Fields[i]; field.Name {
 		case ValuePrefix + casefile.RulingHeldBy:
-			field.offerDefault(req.Tr("No one officer: the whole period"))
+			field.offerDefault(req.Tr("No particular officer: the whole period"))
 		case ValuePrefix + casefile.RulingCharge:
-			field.offerDefault(req.Tr("None: the time had an objective cause, and is excused"))
+			field.offerDefault(req.Tr("No unit: the time is excused, because its cause was outside the office's control"))
 		case ValuePrefix + engine.KeyReason:
 			field.Advice = req.Tr("Colleagues can read the reason. Cite a sick note by its number, and do not name the illness.")
 		}

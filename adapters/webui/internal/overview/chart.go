@@ -8,7 +8,7 @@ import (
 
 // districtCharts returns the charts of one district.
 func (b *overviewBuilder) districtCharts() []weekChart {
-	overdue := b.chart(b.Tr("Overdue, of those pending"), "danger", func(w report.WeekCount) ui.Figure {
+	overdue := b.chart(b.Tr("Overdue, out of all pending cases"), "danger", func(w report.WeekCount) ui.Figure {
 		return b.workloadAfter(w).Overdue
 	})
 	overdue.Whole = b.workloadAfter(b.doc.InPeriod).Pending
@@ -18,7 +18,7 @@ func (b *overviewBuilder) districtCharts() []weekChart {
 		overdue.Note = b.Tr("at the end of the period")
 	}
 
-	overrun := b.chart(b.Tr("officer::Excess"), "warning", func(w report.WeekCount) ui.Figure {
+	overrun := b.chart(b.Tr("officer::Overrun"), "warning", func(w report.WeekCount) ui.Figure {
 		return b.overrun(w.OverrunSeconds, view.Query{Report: view.ReportFilter{OverrunIn: w.Week}})
 	})
 	return []weekChart{b.receivedChart(), b.lateChart(), overdue, overrun}

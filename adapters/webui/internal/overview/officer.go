@@ -133,7 +133,7 @@ func (b *officerBuilder) page() officerPage {
 	}
 	if len(log.Charged) > 0 {
 		overrun := render.FormatOverrun(log.OverrunSeconds, b.Lang)
-		page.Overrun = b.Tr("%[2]s of excess in %[1]d {case|cases}", len(log.Charged), overrun)
+		page.Overrun = b.Tr("%[2]s of overrun in %[1]d {case|cases}", len(log.Charged), overrun)
 	}
 
 	// The page that reassigns cases looks for the officer in the user's own district. So it is offered only for that
@@ -240,10 +240,10 @@ func (b *officerBuilder) charts() []weekChart {
 			Report: view.ReportFilter{WorkedIn: w.Week, SentBack: true},
 		})
 	})
-	cases := b.chart(b.Tr("Cases with excess"), "warning", func(w report.OfficerWeek) ui.Figure {
+	cases := b.chart(b.Tr("Cases with an overrun"), "warning", func(w report.OfficerWeek) ui.Figure {
 		return charged(w.Cases, w.Week)
 	})
-	overrun := b.chart(b.Tr("officer::Excess"), "warning", func(w report.OfficerWeek) ui.Figure {
+	overrun := b.chart(b.Tr("officer::Overrun"), "warning", func(w report.OfficerWeek) ui.Figure {
 		amount := charged(int(w.OverrunSeconds), w.Week)
 		amount.Text = render.FormatOverrun(w.OverrunSeconds, b.Lang)
 		return amount
@@ -308,9 +308,9 @@ func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.Char
 	if ui.Deref(listed.Outcome) == string(procedure.Transferred) { // the row says so, and nothing was settled
 		return row
 	}
-	row.Left = b.Tr("Settled on time")
+	row.Left = b.Tr("Resolved on time")
 	if charged.IsLate {
-		row.Left = b.Tr("Settled late")
+		row.Left = b.Tr("Resolved late")
 	}
 	return row
 }

@@ -133,7 +133,7 @@ func (b *overviewBuilder) followUpTransition(c *view.ListedCase) *ui.TransitionB
 
 	switch {
 	case forms.IsPossible(c.Next, engine.AcceptAnswer):
-		return &ui.TransitionButton{Title: b.Tr("Read the answer"), FormURL: ui.CaseURL(c.Number)}
+		return &ui.TransitionButton{Title: b.Tr("Read the explanation"), FormURL: ui.CaseURL(c.Number)}
 	case ui.Deref(c.Assignee).Officer == nil && forms.IsPossible(c.Next, engine.Assign):
 		return &ui.TransitionButton{Title: b.Tr("Assign"), FormURL: ui.FormURL(c.Number, engine.Assign)}
 	case isRemindedToday || !forms.IsPossible(c.Next, engine.Remind):

@@ -161,7 +161,7 @@ func TestChangePreviewWarnsOfCaseLeftWithoutSigner(t *testing.T) {
 	act.load(strings.Replace(file, "officers: {chi:", "officers: {binh: [signer], chi:", 1))
 	act.expect(absence("chi", ""), http.StatusOK, number, "Phạm Chi vắng")
 	act.expect(absence("binh", ""), http.StatusOK, "Không ảnh hưởng hồ sơ nào")
-	act.expect(act.post("khoa", "/admin/departure?officer=chi", url.Values{}), http.StatusOK, number, "không còn ai làm được việc này")
+	act.expect(act.post("khoa", "/admin/departure?officer=chi", url.Values{}), http.StatusOK, number, "không còn ai thực hiện được bước hiện tại")
 }
 
 func TestMergedUnitKeepsOneHead(t *testing.T) {

@@ -37,7 +37,7 @@ func TestValueIsCorrectedAfterAPreview(t *testing.T) {
 	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field=owner"
 	p.expect(p.get("binh", "/cases/"+number), http.StatusOK, `/correct">Sửa sai sót</a>`)
 	p.expect(p.get("binh", "/cases/"+number+"/correct"), http.StatusOK, `href="`+address+`">Chủ hộ`)
-	p.expect(p.get("chi", address), http.StatusOK, "do đơn vị tiếp nhận hoặc người đang giữ sửa")
+	p.expect(p.get("chi", address), http.StatusOK, "Chỉ đơn vị tiếp nhận hoặc người đang giữ mới được sửa")
 
 	page := p.get("binh", address)
 	p.expect(page, http.StatusOK, "Đang ghi: <b>Trần Thị Nỡ</b>", ">Xem trước</button>")
@@ -138,7 +138,7 @@ func TestReceptionShowsTheFormOfTheDayOfReceipt(t *testing.T) {
 	p.expect(page, http.StatusOK, "Chờ Nguyễn Văn An xác nhận", caveat)
 	p.expect(p.get("an", "/"), http.StatusOK, caveat)
 	number := regexp.MustCompile(`/cases/([^/"?#]+)/`).FindStringSubmatch(page.text)[1]
-	p.expect(p.get("an", "/cases/"+number+"?do="+engine.Decline), http.StatusOK, "phiên bản áp dụng nếu không có thời điểm đã nêu")
+	p.expect(p.get("an", "/cases/"+number+"?do="+engine.Decline), http.StatusOK, "phiên bản áp dụng khi thời điểm nhận đã khai không được chấp nhận")
 }
 
 func TestReceptionTakesADossierOfAnAbolishedProcedure(t *testing.T) {

@@ -197,7 +197,7 @@ func TestCasePageIsCompactAndNavigableInBrowser(t *testing.T) {
 		{"See the case as it is now", "Overdue by"},
 		{"Other actions", "Withdraw"},
 		{"Submit", "Recorded “Submit”"},
-		{"Full journal", "Time limits"},
+		{"Full history", "Time limits"},
 	} {
 		b.TabTo(step.control)
 		b.Press("Enter")

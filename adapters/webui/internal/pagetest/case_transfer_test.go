@@ -69,7 +69,7 @@ func TestReceivingWardSeesTransferReasonAndOriginalDueDateFirst(t *testing.T) {
 	detail, err := act.in("near").InLanguage(i18n.EN).Case(t.Context(), arrived)
 	act.check(err)
 	text := render.Text(detail, i18n.EN)
-	if !strings.Contains(text, "Heron Lane") || !strings.Contains(text, "The first due date given was 23/11/2026") {
+	if !strings.Contains(text, "Heron Lane") || !strings.Contains(text, "The original due date was 23/11/2026") {
 		t.Errorf("the terminal lacks the reason or the first promise:\n%s", text)
 	}
 }
@@ -82,7 +82,7 @@ func TestCasePageListsEachPostponementWithItsOwnDate(t *testing.T) {
 	act.sendToWard(49, "near-261117-0001", "an", "third")
 
 	act.expect(act.getInEnglish("third:binh", "/cases/third-261118-0001"), http.StatusOK,
-		"The first due date given was 23/11/2026",
+		"The original due date was 23/11/2026",
 		"It was postponed because the case was transferred.",
 		`<details class="postponements">`, "Postponements (2)",
 		"17/11/2026 09:00, Transfer from Ward xa-a: 8 h not counted towards the deadline, recorded by the office alone.",

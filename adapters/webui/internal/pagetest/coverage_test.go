@@ -95,20 +95,20 @@ func TestImportedProcedureIsPilotedThenRolledOutToAllWards(t *testing.T) {
 	b.Expect("Pilot", "Scheduled for 18/11/2026")
 	b.Inspect("rollouts")
 	b.Submit("Withdraw")
-	b.Expect("This ends the running pilot as well as the schedule")
+	b.Expect("This cancels the scheduled adoption and also ends the running pilot")
 	b.Inspect("withdrawal")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))
 	p.check(p.RunOnce(t.Context()))
 	b.Open(server.URL + "/coverage")
-	b.Expect("All 12 wards are identical.", "5 procedures are in force", "The same version in every ward")
+	b.Expect("All 12 wards follow the standard exactly.", "5 procedures are in force", "The same version in every ward")
 
 	b.Open(server.URL + "/procedures")
 	b.Click("Decisions in force")
 	b.Submit("Withdraw")
 	b.Submit("Confirm")
 	b.Submit("See whether all wards")
-	b.Expect("All 12 wards are identical.", "0 procedures are in force")
+	b.Expect("All 12 wards follow the standard exactly.", "0 procedures are in force")
 }
 
 func TestCoveragePageShowsWardClosureAsExceptionToAnyClerk(t *testing.T) {

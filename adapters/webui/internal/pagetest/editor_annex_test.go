@@ -145,7 +145,7 @@ func TestAnnexAnsweredInBrowserOrWorkbookGivesSameFiles(t *testing.T) {
 	b.Type("Trách nhiệm", "Trưởng phòng Kinh tế")
 	b.Type("Thời gian", "1 ngày")
 	b.Type("Thời hạn ở miền núi", "1 ngày")
-	b.Submit("Keep this row")
+	b.Submit("Update this row")
 	b.Expect("2 procedures are ready", "The steps add up to 5 ngày làm việc")
 
 	// Another deciding step raises a question of its own.

@@ -127,7 +127,7 @@ func TestTrialRunOfDraftLeavesWardDataUnchanged(t *testing.T) {
 	part := formOf(page, nil)
 	delete(part, "step")
 	part.Set("text", strings.NewReplacer("by: desk, needs: [owner]", "by: parent, needs: [owner]").Replace(part.Get("text")))
-	p.expect(p.submit("an", "/editor/walk", part), 200, "Chỉ hồ sơ khác mới mở được")
+	p.expect(p.submit("an", "/editor/walk", part), 200, "chỉ dùng cho hồ sơ thành phần")
 	p.expect(p.get("an", "/"), 200, "Không có hồ sơ nào phải xử lý")
 	if number := p.fileCase("Lê Văn Tám"); !strings.HasSuffix(number, "-0001") {
 		t.Errorf("the trial used up the numbers before %s", number)

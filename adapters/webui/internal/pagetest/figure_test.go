@@ -78,7 +78,7 @@ var withoutCounts = []string{
 	`\b\d+([/:-]\d+)+|\d+ (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\w*|\b20\d\d\b`,
 	`[\d.]+ ?(%|h\b|min|(working )?(hour|day)s?|districts?)|present on \d+ of`,
 	`(?i)(steps?|usually|median is|sent back) [A-Z]?[\d.]+|×[\d.]+`,
-	`\b0( of \d+)?\b|Last 4 weeks|\d+ steps, no case made late`,
+	`\b0( of \d+)?\b|Last 4 weeks|\d+ steps done, without making any case late`,
 }
 
 // expectNoBareCount fails if a page has a number that is not a link, unless it is known to count no cases.
@@ -126,7 +126,7 @@ func TestListBehindStepOrTransitionCountAlsoShowsCaseCount(t *testing.T) {
 func TestListByOverrunShowsOverrunOfEachCase(t *testing.T) {
 	p := newSlowSigner(t)
 	page := p.getInEnglish("chi", "/cases?overrun_in=2026-W48&charged=chi")
-	const whose = " of excess in working time, charged to "
+	const whose = " of overrun in working time, charged to "
 	if short, long := strings.Count(page.text, ">8 h"+whose), strings.Count(page.text, ">56 h"+whose); short != 6 || long != 1 {
 		t.Errorf("%d cases have 8 hours of excess, and %d have 56, in:\n%s", short, long, page.text)
 	}

@@ -181,7 +181,7 @@ func TestWorklistRowOfRequestShowsRequestingOfficeAndOwnDueDate(t *testing.T) {
 	number := act.fileCase("Lý Thu")
 	act.transition(number, "an", "consult")
 	act.check(act.RunOnce(t.Context()))
-	act.expect(act.get("chi", "/"), http.StatusOK, "1 việc đang chờ", ">Một cửa hỏi</span>", "Hạn trả 19/11")
+	act.expect(act.get("chi", "/"), http.StatusOK, "1 việc đang chờ", ">Một cửa đề nghị</span>", "Hạn trả 19/11")
 	waiting := act.get("an", "/?tab=waiting")
 	act.expect(waiting, http.StatusOK, "Chờ nơi khác 1")
 	act.expectRows(waiting, number)

@@ -75,8 +75,8 @@ func TestMeetingPageDefaultsToLastFourWeeks(t *testing.T) {
 		"50.0% of cases were on time. 1 case is overdue today.",
 		"Received 4",
 		"Late 1",
-		"Overdue, of those pending 1 of 3 now",
-		"Excess 49 h",
+		"Overdue, out of all pending cases 1 of 3 now",
+		"Overrun 49 h",
 		"Total 4 50.0% 1 of 2 50.0% 1 of 2 3 1 0 49 h",
 		leadersAtMeeting,
 		"Waiting for an applicant, a date or a request 1 0",
@@ -87,7 +87,7 @@ func TestMeetingPageDefaultsToLastFourWeeks(t *testing.T) {
 	p.expectLines(p.getInEnglish("chi", "/city?period=2026-W47"),
 		"100.0% of cases were on time. 1 case is overdue today.",
 		"Received 3",
-		"Overdue, of those pending 0 of 2 at the end of the period",
+		"Overdue, out of all pending cases 0 of 2 at the end of the period",
 		"Phạm Chi 1 1 0",
 	)
 	p.followFigures("chi", "/city?period=2026-W47", 6)
@@ -100,8 +100,8 @@ func TestMondaysPagesNameOnlyLastWeeksBottleneck(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14).Add(-time.Hour)))
 	p.transition(overdue, "chi", "send_back")
 
-	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Bottleneck: <b>Sign</b>", "56 h of excess")
-	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, "56 h of excess")
+	p.expect(p.getInEnglish("chi", "/city"), http.StatusOK, "Bottleneck: <b>Sign</b>", "56 h of overrun")
+	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, "56 h of overrun")
 }
 
 // The overdue case was due on Monday the 23rd. After the holiday, two working days and an hour have passed.
@@ -242,5 +242,5 @@ func TestOverviewOfPastPeriodMarksCurrentFigures(t *testing.T) {
 // The desk and the signer of this ward each did 30 steps without excess.
 func TestUnitWithoutOverrunIsPraised(t *testing.T) {
 	p := newComparedTown(t)
-	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps, no case made late")
+	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps done, without making any case late")
 }

@@ -67,12 +67,12 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 		row  = "Survey office outside"
 	)
 	page := p.getInEnglish("chi", week)
-	p.expectLines(page, row+" 1 1 32 h", "Overdue, of those pending 1 of 1 at the end of the period")
+	p.expectLines(page, row+" 1 1 32 h", "Overdue, out of all pending cases 1 of 1 at the end of the period")
 	p.expect(page, http.StatusOK, "call or write to that office")
 	p.followFigures("chi", week, 5)
 	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
 	p.expect(p.getInEnglish("chi", "/cases?pending_after=2026-W47&was_overdue"), http.StatusOK,
-		"Whose time it was: Field (Surveyors) 100%")
+		"Delay charged to: Field (Surveyors) 100%")
 
 	// The row and its list stay once the case has ended.
 	_, err := p.in("survey").Do(t.Context(), number+".1", engine.Command{Event: "measured", Actor: "hai"})
@@ -93,7 +93,7 @@ func TestUnitOverrunsAddUpToChartAfterRuling(t *testing.T) {
 
 	page := p.getInEnglish("chi", "/city")
 	p.expectLines(page,
-		"Excess 49 h",
+		"Overrun 49 h",
 		"Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 33 h",
 		"Excused 16 h",
 	)

@@ -53,10 +53,10 @@ func TestAWardsRowInTheProvinceEqualsItsOwnPage(t *testing.T) {
 		"Ward xa-d "+figures+" 0",
 		"Ward xa-e 3 100.0% 3 of 3 100.0% 3 of 3 0 0 0",
 	)
-	p.expect(page, http.StatusOK, "Bottleneck: <b>Sign</b>", "990 h of excess", ward) // 30 cases, each 33 hours over
-	p.expectLines(p.getInEnglish("dung", ward), "Total "+figures+" 0 792 h")          // it holds none, and 24 were over
+	p.expect(page, http.StatusOK, "Bottleneck: <b>Sign</b>", "990 h of overrun", ward) // 30 cases, each 33 hours over
+	p.expectLines(p.getInEnglish("dung", ward), "Total "+figures+" 0 792 h")           // it holds none, and 24 were over
 
-	p.expect(page, http.StatusOK, `The largest part is in <a href="`+ward+`"><b>Ward xa-d</b>`, ">792 h</a>")
+	p.expect(page, http.StatusOK, `The largest part of the overrun is in <a href="`+ward+`"><b>Ward xa-d</b>`, ">792 h</a>")
 	p.expectNone(p.getInEnglish("dung", ward), "The largest part")
 
 	for _, address := range []string{"/city", province, ward} {

@@ -225,7 +225,7 @@ func TestOverviewPassesBrowserChecksAndWorksByKeyboard(t *testing.T) {
 	}
 	b.TabTo("Reports")
 	b.Press("Enter")
-	b.TabTo("Message for the group")
+	b.TabTo("Message for a group chat")
 	b.Press("Enter")
 	b.Expect("Contains no applicant names")
 	b.Inspect("overview-message")

@@ -57,7 +57,7 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 	page := p.get("chi", "/procedures/permit")
 
 	// The signer's day ended on Tuesday at 17:00, after 15 hours, so each of the two cases has 32 hours of excess.
-	p.expect(page, 200, "3 hồ sơ đang giải quyết", "2 hồ sơ quá hạn", "Bước 2 đang tắc, vượt 64 giờ.",
+	p.expect(page, 200, "3 hồ sơ đang giải quyết", "2 hồ sơ quá hạn", "Điểm nghẽn là bước 2, vượt 64 giờ.",
 		">4 hồ sơ<", "1/1 chậm bước", "2/2 quá hạn", "1 lần trả lại", "Đã cấp (1)", "Đã rút (0)", "<summary>4 tuần gần đây")
 	if tinted := regexp.MustCompile(`m-bottleneck" data-step="(\w+)"`).FindStringSubmatch(page.text); tinted[1] != "sign" {
 		t.Errorf("the tinted card is %s", tinted[1])
@@ -70,8 +70,8 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 		`data-step="examine" href="([^"]*)"`:     1,
 		`data-step="sign" href="([^"]*)"`:        2,
 
-		`href="([^"]*overrun_in[^"]*step=sign)"[^>]*>Bước 2 đang tắc`:  2,
-		`href="([^"]*overrun_in[^"]*step=sign)">\s*<text[^>]*>Vượt 64`: 2,
+		`href="([^"]*overrun_in[^"]*step=sign)"[^>]*>Điểm nghẽn là bước 2`: 2,
+		`href="([^"]*overrun_in[^"]*step=sign)">\s*<text[^>]*>Vượt 64`:     2,
 	} {
 		address := html.UnescapeString(regexp.MustCompile(link).FindStringSubmatch(page.text)[1])
 		list := p.get("an", address)
@@ -113,7 +113,7 @@ func TestProcedureMapPassesBrowserChecks(t *testing.T) {
 	defer s.Close()
 
 	b.Scripts(false)
-	for lang, table := range map[string]string{"vi": "Mọi thao tác và điều kiện", "en": "All moves and conditions"} {
+	for lang, table := range map[string]string{"vi": "Mọi thao tác và điều kiện", "en": "All actions and conditions"} {
 		b.Open(s.URL + "/procedures/permit?lang=" + lang)
 		b.Click(table)
 		b.Inspect("map-" + lang)
@@ -136,9 +136,9 @@ func TestACaseWithItsResultIsNotPendingOnTheMap(t *testing.T) {
 func TestTimeBudgetReadsSameOnEveryPage(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
-		">time limit 1 working day<", ">allowed 15 h<",
-		"Signatory · allowed 15 h · time limit 1 working day", "«Allowed» is")
-	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">allowed 15 h<", "«Allowed» is")
+		">time limit 1 working day<", ">budget 15 h<",
+		"Signatory · budget 15 h · time limit 1 working day", "«Budget» is")
+	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">budget 15 h<", "«Budget» is")
 }
 
 func TestMapLaneNamesUnitAsMeetingPageDoes(t *testing.T) {

@@ -105,5 +105,5 @@ func (req *Request) ReasonOf(err error) string {
 // ErrLeftToProvince refuses a member of a province a change that only the province may make.
 var ErrLeftToProvince = &errs.Error{
 	Kind:    errs.ErrDenied,
-	Message: i18n.T("the province decides this for all its members; ask its administrator"),
+	Message: i18n.T("the province sets this for all its member districts; ask the province's administrator"),
 }

@@ -319,7 +319,7 @@ func printAudit(p *render.Printer, r *AuditResult) {
 	for _, a := range r.Audits {
 		printAuditRow(p, r.Store, a)
 	}
-	p.Line("%s", p.Tr("%s, hourly seal of %d entries, with its proof: %.3f s",
+	p.Line("%s", p.Tr("%s, hourly checkpoint of %d entries, with its proof: %.3f s",
 		r.Store, r.Checkpointed, r.CheckpointSeconds))
 }
 

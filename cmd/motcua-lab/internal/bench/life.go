@@ -201,7 +201,7 @@ func (l *life) count(rows []store.Summary) {
 func printLife(p *render.Printer, l *LifeResult) {
 	p.WriteString("\n")
 	p.Line("%s", p.Tr("The sample city's last week: %d cases opened, and %.0f open on average.", l.Opened, l.Open))
-	p.Line("%s", p.Tr("The whole life of a case: %.1f ms of CPU, %.0f statements, %.0f bytes of WAL.", l.CPU, l.Statements, l.WAL))
-	p.Line("%s", p.Tr("Summaries written for each open case and day, beside those for new entries: %.2f.", l.Renewals))
+	p.Line("%s", p.Tr("Cost of one case from opening to end: %.1f ms of CPU, %.0f SQL statements, %.0f bytes of WAL.", l.CPU, l.Statements, l.WAL))
+	p.Line("%s", p.Tr("Writes of a case's summary row per open case per day, excluding writes caused by new entries: %.2f.", l.Renewals))
 	printAuditRow(p, "postgres", l.Audit)
 }

@@ -189,7 +189,7 @@ func printSubscribers(p *render.Printer, all []SubscriberResult) {
 	if len(all) == 0 {
 		return
 	}
-	p.Line("\n%s", p.Tr("Moves per second without and with a subscriber, and the time from a command to its handler"))
+	p.Line("\n%s", p.Tr("Transitions per second without and with a subscriber, and the time from a command to its handler"))
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, p.Tr("\tcallers\twithout\twith\tratio\tp50 ms\tp99 ms\t"))
 	for _, r := range all {

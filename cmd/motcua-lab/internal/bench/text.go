@@ -44,7 +44,7 @@ func printRows(p *render.Printer, rows []Row) {
 	if len(rows) == 0 {
 		return
 	}
-	fmt.Fprintln(p, p.Tr("Ratios are to the ceiling: the store itself writing the same rows for 16 callers. Brackets show the lowest and highest."))
+	fmt.Fprintln(p, p.Tr("Each ratio is a rate divided by the ceiling: the rate at which the database alone writes the same rows for 16 callers. Brackets show the lowest and highest."))
 
 	for len(rows) > 0 {
 		end := 1
@@ -76,7 +76,7 @@ func printTable(p *render.Printer, rows []Row) {
 func printTimers(p *render.Printer, t *TimerResult) {
 	fmt.Fprint(p, p.Tr("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
 		t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond))
-	fmt.Fprint(p, p.Tr("Empty sweep: %.2f ms before, %.2f ms after", t.EmptyBefore, t.EmptyAfter))
+	fmt.Fprint(p, p.Tr("Timer sweep with nothing due: %.2f ms before the timers fired, %.2f ms after", t.EmptyBefore, t.EmptyAfter))
 	if t.EmptyHeld != nil {
 		fmt.Fprint(p, p.Tr(", %.2f ms while a report holds an old snapshot", *t.EmptyHeld))
 	}
@@ -85,7 +85,7 @@ func printTimers(p *render.Printer, t *TimerResult) {
 
 // printServed prints the server's start, its latencies, and the ratios of moves over HTTP to those through the library.
 func printServed(p *render.Printer, s *ServerResult) {
-	fmt.Fprint(p, p.Tr("\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first response after %.1f s",
+	fmt.Fprint(p, p.Tr("\n%s, motcua serve: %d districts, %d cases, of which %d can make transitions; first response after %.1f s",
 		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer))
 	if s.Peak != nil {
 		fmt.Fprint(p, p.Tr("; peak memory %d MB", *s.Peak/1_000_000))
@@ -98,7 +98,7 @@ func printServed(p *render.Printer, s *ServerResult) {
 	}
 	w.Flush()
 	for _, m := range s.Transitions {
-		fmt.Fprint(p, p.Tr("moves over HTTP against the library, %d callers: %.2f (%.2f–%.2f); a bare handler reaches %.2f\n",
+		fmt.Fprint(p, p.Tr("rate of transitions over HTTP relative to the library, %d callers: %.2f (%.2f–%.2f); a minimal HTTP handler reaches %.2f\n",
 			m.Callers, m.Ratio, m.Lowest, m.Highest, m.Ceiling))
 	}
 }

@@ -289,10 +289,10 @@ func applicantName(n int) string {
 
 func printYears(p *render.Printer, y *YearsResult) {
 	p.WriteString("\n")
-	p.Line("%s", p.Tr("One ward with %d and with %d cases. The ceiling of each ratio is %.1f.", y.Short.Cases, y.Long.Cases, yearsCeiling))
+	p.Line("%s", p.Tr("Response times of a ward with %d cases and with %d cases. The ratio of the times should be at most %.1f.", y.Short.Cases, y.Long.Cases, yearsCeiling))
 	table := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
 	for _, r := range y.Requests {
-		first := p.Tr("at first %.0f and %.0f ms", r.FirstShort, r.FirstLong)
+		first := p.Tr("first request: %.0f and %.0f ms", r.FirstShort, r.FirstLong)
 		fmt.Fprintf(table, "%s\t%.1f ms\t%.1f ms\t%.2f\t  %s\n", r.Question, r.Short, r.Long, r.Ratio, first)
 	}
 	table.Flush()

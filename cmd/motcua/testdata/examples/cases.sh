@@ -109,7 +109,7 @@ restore filed
 printf 'another page\n' >>scan.pdf
 motcua case correct 0001 --as diep --doc declaration=scan.pdf --reason "The wrong file"
 restore filed
-motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason "Taken on paper in a power cut"
+motcua case correct 0001 --as diep --received 2026-03-02T09:00 --reason "Received on paper in a power cut"
 restore accepted
 motcua case do 0001 inspect --as nga --reason "The tree is far away"
 motcua case correct 0001 --as diep --extension legal="2 working days" --reason "Two days were meant"

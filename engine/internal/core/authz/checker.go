@@ -43,7 +43,7 @@ func (c *Checker) CheckCaller(ctx context.Context) error {
 	}
 	isKnown := c.Who.District != "" && isNamed
 	if !isKnown && !c.IsOperator {
-		return errs.New(errs.ErrUnauthenticated, "the caller is not known").WithHint("sign in")
+		return errs.New(errs.ErrUnauthenticated, "you are not signed in").WithHint("sign in")
 	}
 
 	if c.Applicant.IsSet() {
@@ -68,7 +68,7 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 	}
 	// The check of the post below would refuse this too, but would not say that the right is closed to all services.
 	if c.Who.Service != nil && !auth.IsOpenToServices(op) {
-		return errs.New(errs.ErrDenied, "no service has this right: %s", right.Title)
+		return errs.New(errs.ErrDenied, "a service account cannot have this permission: %s", right.Title)
 	}
 
 	// A credential that was issued with a token could outlive that token. OpTokenService is not among these, because it
@@ -127,7 +127,7 @@ func (c *Checker) CheckServing(ctx context.Context) error {
 	return &errs.Error{
 		Kind:    errs.ErrDenied,
 		Message: i18n.T("«%s» is not an officer of «%s»", who.Officer, who.District),
-		Hint:    i18n.T("use the ids as the district's file has them"),
+		Hint:    i18n.T("use the ids from the district file"),
 	}
 }
 

@@ -26,12 +26,12 @@ func (c *Checker) checkService(ctx context.Context) error {
 	// Without an officer, it is a worker for its own tasks.
 	switch {
 	case len(service.Tasks) == 0:
-		return errs.New(errs.ErrDenied, "this service has no task of its own").
-			WithHint("specify whom it acts for")
+		return errs.New(errs.ErrDenied, "this service has not been given any tasks").
+			WithHint("specify the person for whom the service acts")
 	case !c.AdmitsOutsiders || c.IsRewound():
 		// Only some methods admit a service without an officer, and none does so for a query about the past. A worker
 		// may read personal values while a case waits at its task, and could get that right back by naming such a time.
-		return errs.New(errs.ErrDenied, "a service may do this only for an officer")
+		return errs.New(errs.ErrDenied, "a service may do this only on behalf of an officer")
 	}
 	return nil
 }
@@ -47,7 +47,7 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	// This refuses an unknown id, and also a mere auditor or administrator, whose roles a service never gets.
 	if !post.IsOfficer && !post.IsHead {
 		return errs.New(errs.ErrDenied, "no officer with that id works on cases here").
-			WithHint("use the officer's id as the district has it")
+			WithHint("use the officer's id from the district's configuration")
 	}
 	if who.Service.ForHeads {
 		return nil
@@ -62,7 +62,7 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	org := post.Organisation
 	if post.IsHead || slices.ContainsFunc(org.StandsInFor(who.Officer, now), org.HeadsAnyUnit) {
 		return errs.New(errs.ErrDenied, "this service may not act for the head of a unit, or for a head's substitute").
-			WithHint("they must sign in themselves, unless the operator lets the service act for heads")
+			WithHint("the head must sign in personally, unless the operator allows the service to act for heads")
 	}
 	return nil
 }

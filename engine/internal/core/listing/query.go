@@ -151,7 +151,7 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 	}
 
 	if query.Report.OverrunIn == "" { // only a unit has counts of cases
-		return "", errs.New(errs.ErrInvalid, "a filter lacks the period that it narrows")
+		return "", errs.New(errs.ErrInvalid, "a report filter was given without the period to which it applies; add the period")
 	}
 
 	query.Report.Charged = officerMark + officer
@@ -207,10 +207,10 @@ func (l *Lister) ConfineQuery(query *view.Query) error {
 	}
 
 	if needsOfficer(query) {
-		return errs.New(errs.ErrDenied, "a service may search like this only for an officer")
+		return errs.New(errs.ErrDenied, "a service may run this search only on behalf of an officer")
 	}
 	if !who.HasTask(query.Task) {
-		return errs.New(errs.ErrDenied, "a service lists only the cases of one of its own tasks").
+		return errs.New(errs.ErrDenied, "a service can list cases only for one of its own tasks at a time").
 			WithHint("name the task, or specify whom the service acts for")
 	}
 	return nil
@@ -245,8 +245,8 @@ func (b *builder) parseQuery() error {
 
 	after, ok := parseCursor(b.query.After, b.query.Order)
 	if !ok {
-		return errs.New(errs.ErrInvalid, "«%s» is not a cursor of this list", b.query.After).
-			WithHint("use next from the previous page, with the same sort order")
+		return errs.New(errs.ErrInvalid, "«%s» is not a valid page cursor for this list", b.query.After).
+			WithHint("use the value of «next» from the previous page, with the same sort order")
 	}
 	b.after = &after
 	return nil
@@ -283,7 +283,7 @@ func (b *builder) parseOrder() error {
 		b.order = store.ByChange
 	default:
 		return errs.New(errs.ErrInvalid, "no sort order «%s»", string(query.Order)).
-			WithHint("choose urgency, opened, due or changed; put - before a time for the latest first")
+			WithHint("choose urgency, opened, due or changed; for the latest first, add a minus sign, as in -opened")
 	}
 	b.descending = descending
 	return nil
@@ -293,13 +293,13 @@ func (b *builder) parseOrder() error {
 func checkFilters(q *view.Query) error {
 	isSearch := q.Text != "" || q.IDs != nil
 	if q.Mine != "" && isSearch {
-		return errs.New(errs.ErrInvalid, "a work list cannot be combined with a search by text or by id")
+		return errs.New(errs.ErrInvalid, "a worklist cannot be combined with a search by text or by id")
 	}
 	if q.Open && q.Ended {
-		return errs.New(errs.ErrInvalid, "a case cannot be both open and ended; choose one")
+		return errs.New(errs.ErrInvalid, "the filters for open cases and for ended cases cannot be combined; choose one")
 	}
 	if !q.Report.WaitsFor.Valid() {
-		return errs.New(errs.ErrInvalid, "a case cannot wait for «%s»", string(q.Report.WaitsFor)).
+		return errs.New(errs.ErrInvalid, "«%s» is not something that a case can wait for", string(q.Report.WaitsFor)).
 			WithHint("choose applicant, agency, child, date or program")
 	}
 
@@ -309,7 +309,7 @@ func checkFilters(q *view.Query) error {
 	}
 
 	if !q.Report.OriginalDue.Valid() {
-		return errs.New(errs.ErrInvalid, "a first promise cannot be «%s»", string(q.Report.OriginalDue)).
+		return errs.New(errs.ErrInvalid, "«%s» is not a valid status of an original due date", string(q.Report.OriginalDue)).
 			WithHint("choose kept, confirmed, unconfirmed, late or pending")
 	}
 

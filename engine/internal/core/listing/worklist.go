@@ -27,7 +27,7 @@ import (
 // Worklist returns the outline of an officer's work.
 func (l *Lister) Worklist(ctx context.Context, district, officer string) (view.Worklist, error) {
 	if officer == "" || l.Who.Service != nil { // a service may not see every case that the node remembers
-		return view.Worklist{}, errs.New(errs.ErrInvalid, "only a person's work list has an outline")
+		return view.Worklist{}, errs.New(errs.ErrInvalid, "a worklist is available only for an officer, not for a service")
 	}
 
 	doc := view.Worklist{Held: map[[2]string]int{}, Received: map[string]int{}}

@@ -119,7 +119,7 @@ func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *
 	entries = append(entries, *last)
 	// The journal is not folded here, so a lost opening would go unnoticed. Callers need the version that it pins.
 	if entries[0].Opening == nil {
-		why := i18n.T("the journal has no opening")
+		why := i18n.T("the journal lacks the entry that opened the case")
 		return Journal{}, &store.CorruptError{District: key.District, Case: key.Case, Why: why}
 	}
 

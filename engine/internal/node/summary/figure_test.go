@@ -259,7 +259,7 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	Must(t, err)
 	saysRecomputed := func(f auditview.AuditFinding) bool {
-		return strings.Contains(f.Message.EN, "were recomputed and differ")
+		return strings.Contains(f.Message.EN, "differ from their stored statistics when recomputed")
 	}
 	if !slices.ContainsFunc(verdict.Findings, saysRecomputed) {
 		t.Errorf("the verdict does not say that the account was recomputed: %+v", verdict.Findings)

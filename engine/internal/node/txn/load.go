@@ -91,7 +91,7 @@ func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedC
 	loaded.configLog = reg
 	loaded.Calendar = reg.Calendar(version)
 	if loaded.Calendar == nil {
-		why := i18n.T("calendar %s is not in the district's register", version)
+		why := i18n.T("calendar %s is not in the district's configuration log", version)
 		return &store.CorruptError{District: key.District, Case: key.Case, Why: why}
 	}
 	return nil
