@@ -45,7 +45,8 @@ func (c *change) askClosure() (closure admin.Closure, first *forms.Input) {
 	closure.From = first.Date()
 	closure.To = cmp.Or(last.Date(), closure.From)
 	if !isClosablePeriod(closure.From, closure.To) {
-		last.Refuse("The last day must follow the first, by at most %d days.", admin.MaxClosedDays)
+		last.Refuse("The last day must not be before the first, and a closure may last at most %d days.",
+			admin.MaxClosedDays)
 	}
 
 	hours := c.Choose("hours", c.Tr("Hours"), "", c.Tr("All day"), c.openingHours())
