@@ -27,7 +27,7 @@ func (e *Entry) isOnBehalf() bool {
 	}
 
 	// A supplement puts no words into the applicant's mouth, even if the desk has not listed its documents.
-	isSupplement := e.Before.Fold.AwaitsDocuments || slices.Contains(e.Issued, procedure.Receipt)
+	isSupplement := len(e.Before.Lacks) > 0 || slices.Contains(e.Issued, procedure.Receipt)
 
 	// What the applicant has sent may have ended the wait in this state. The officer then only confirms that.
 	isAnswer := e.Before.Wait == procedure.WaitsForApplicant && !isSupplement
