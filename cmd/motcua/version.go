@@ -50,7 +50,7 @@ type buildInfo struct {
 }
 
 // developmentVersion is the version of a build that records none.
-const developmentVersion = "0.6.0 (development)"
+const developmentVersion = "0.7.0 (development)"
 
 // describeBuild reports what Go recorded in info, which is nil if the binary has no build information. If there is
 // neither a version nor a commit, as with -buildvcs=false, it asks git about source, the folder of the build.
