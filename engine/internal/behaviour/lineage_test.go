@@ -133,6 +133,19 @@ func TestMergedWardIsQueriedAsOneDistrict(t *testing.T) {
 	c.CheckAudit()
 }
 
+func TestOverviewCountsWardOnceAfterAnotherNodeMergesIt(t *testing.T) {
+	c := VirtualCity(t)
+	c.Open("")
+	AnotherNode(t, c.Store, nil).Load(MergedWard)
+
+	overview, err := report.For(c.Operator()).Overview(t.Context(), report.OverviewQuery{})
+	Must(t, err)
+	if overview.Cases != 1 || overview.District("ward").District != "" {
+		t.Errorf("the overview has %d cases in %+v; want 1 case, and no row for the former ward",
+			overview.Cases, overview.Districts)
+	}
+}
+
 // A ward that sends child cases to a district sends them to the district that continues
 // it from then on, whatever its own file says.
 func TestNewChildCasesGoToSuccessorDistrict(t *testing.T) {

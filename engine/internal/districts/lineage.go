@@ -26,7 +26,8 @@ func (svc *Service) Lineages(ctx context.Context) ([]string, error) {
 func (svc *Service) LineagesAmong(ctx context.Context, districts []string) ([]string, error) {
 	var failures error
 	isContinued := func(name string) bool {
-		state, err := svc.Node.ConfigLogs.Get(ctx, name)
+		// Another process may have recorded a merger since this node cached the configuration log.
+		state, err := svc.Node.ConfigLogs.Recent(ctx, name)
 		if errors.Is(err, directory.ErrNoDistrict) {
 			return false
 		}
