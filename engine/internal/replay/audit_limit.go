@@ -56,7 +56,7 @@ func (a *audit) newLimitChanges() limitChanges {
 			changes.adoptions[rec.Key] = append(changes.adoptions[rec.Key], adoption{
 				record:  rec,
 				machine: machine,
-				text:    i18n.T("put version %s of «%s» in force", rec.Body, rec.Key),
+				text:    describeAdoption(rec, a.records[i+1:]),
 			})
 
 		case rec.Kind == configlog.CalendarKind:
@@ -82,6 +82,25 @@ func (a *audit) newLimitChanges() limitChanges {
 
 	changes.copies = findCopies(changes.adoptions)
 	return changes
+}
+
+// describeAdoption describes a record that put a version in force. later are the records that follow it. If the record
+// only copies the adoption of another district, such as the province, the text names that district, because the
+// district that made the copy chose neither the version nor the time.
+func describeAdoption(rec *configlog.Record, later []configlog.Record) i18n.Text {
+	text := i18n.T("put version %s of «%s» in force", rec.Body, rec.Key)
+
+	// Copied records end with a record of CopyKind, which has the same instant and names their source.
+	for i := range later {
+		next := &later[i]
+		if !next.At.Equal(rec.At) {
+			break
+		}
+		if next.Kind == configlog.CopyKind && next.Key != rec.District {
+			return i18n.T("%v (adopted by «%s», and copied to this district automatically at that time)", text, next.Key)
+		}
+	}
+	return text
 }
 
 // reportBackdatedHours adds the records that changed the office hours of open days that had begun. They can change the
