@@ -196,7 +196,23 @@ func (w breakdownWriter) charge(charge attribution.Charge) view.Charge {
 	if spans := w.shown.Spans; len(spans) > 0 {
 		end = spans[len(spans)-1].To
 	}
-	return view.Charge{Party: w.party(charge.Party, end), Seconds: seconds(charge.Time)}
+
+	party := w.party(charge.Party, end)
+	if w.TitleOf != nil && w.needsDistrictName(charge.Party) {
+		party.Title += " (" + w.TitleOf(charge.Party.District).In(w.Lang) + ")"
+	}
+	return view.Charge{Party: party, Seconds: seconds(charge.Time)}
+}
+
+// needsDistrictName reports whether p is one of the case's own parties, and the case was held both before and after a
+// merger. The former district and its successor are charged separately, and their units often have the same titles.
+func (w breakdownWriter) needsDistrictName(p attribution.Party) bool {
+	if w.request != nil || !w.shown.IsOwn(p) {
+		return false
+	}
+	return slices.ContainsFunc(w.shown.Spans, func(span attribution.Span) bool {
+		return w.shown.IsOwn(span.Party) && span.Party.District != p.District
+	})
 }
 
 // visible returns a party as the reader may see it.
