@@ -36,6 +36,9 @@ func (b *browser) send(t testing.TB, path string, form url.Values, headers ...st
 		method = http.MethodPost
 	}
 	r := httptest.NewRequestWithContext(t.Context(), method, b.base+path, strings.NewReader(form.Encode()))
+	if r.URL.Hostname() == "localhost" {
+		r.RemoteAddr = "127.0.0.1:1234"
+	}
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	r.Header.Set("Accept-Language", "en")
 	r.Header.Set("Sec-Fetch-Site", "same-origin")
@@ -213,6 +216,15 @@ func TestImpersonationWorksOnlyInLocalDemo(t *testing.T) {
 	expectPage(t, newBrowser(h, "https://motcua.example").send(t, "/sign-in", as), 401)
 	expectPage(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", as, "X-Forwarded-For: 192.0.2.1"), 401)
 	expectPage(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", as), 303)
+
+	// Anybody can send the header "Host: localhost".
+	for peer, status := range map[string]int{"192.0.2.1:1234": 401, "@": 401, "[::1]:1234": 303} {
+		fromPeer := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.RemoteAddr = peer
+			h.ServeHTTP(w, r)
+		})
+		expectPage(t, newBrowser(fromPeer, "http://localhost:8080").send(t, "/sign-in", as), status)
+	}
 }
 
 // replaced replaces old, which must occur in text, with new.
