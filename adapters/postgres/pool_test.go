@@ -75,6 +75,22 @@ func TestBorrowedSQLPoolIsReturnedUnchanged(t *testing.T) {
 	}
 }
 
+func TestSmallestBorrowedPoolCanReconnect(t *testing.T) {
+	s, err := Open(ctx, Config{DB: ownPool(t, "postgres", address(fresh(t, false)), 4)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+
+	current, err := s.readServer(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.reconnect(ctx, current); err != nil {
+		t.Errorf("reconnecting with a pool of 4 connections: %v", err)
+	}
+}
+
 // A pgxpool keeps the sessions that package sql closes, and hides its limit.
 func TestBorrowedPgxpoolIsReturnedUnchanged(t *testing.T) {
 	config, err := pgxpool.ParseConfig(pgtest.Start(t) + "&pool_max_conns=4")

@@ -285,7 +285,7 @@ func (s *Store) reconnect(ctx context.Context, current server) error {
 	ctx = context.WithoutCancel(ctx)
 
 	// This store refuses reads and writes now, so the handlers need another.
-	side, err := s.reopen(ctx, sideConns)
+	side, err := s.reopen(ctx, s.config.sideConns())
 	if err != nil {
 		return err
 	}
@@ -308,8 +308,13 @@ func (s *Store) reconnect(ctx context.Context, current server) error {
 	return nil
 }
 
-// sideConns is the size of the pool that the handlers of a reconnection get.
-const sideConns = 4
+// sideConns returns the size of the pool that the handlers of a reconnection get.
+func (c Config) sideConns() int {
+	if c.DB != nil { // a program's pool may have no more than spareConns left
+		return spareConns
+	}
+	return 4
+}
 
 // reopen opens the same database with another pool.
 func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
