@@ -88,10 +88,10 @@ func (c *Case) describePostponement(delay history.Postponement) string {
 	cause := c.postponementOf(delay)
 	if cause.at.IsZero() {
 		to := view.FormatDue(delay.To, zone)
-		return c.tr("Postponed to %s in an earlier case: %s not counted towards the deadline, %s.", to, amount, attester)
+		return c.tr("Postponed to %s in an earlier case, by %s of working time, %s.", to, amount, attester)
 	}
 	at := view.FormatTime(cause.at, zone)
-	return c.tr("%s, %s: %s not counted towards the deadline, %s.", at, cause.title, amount, attester)
+	return c.tr("%s, %s: due date postponed by %s of working time, %s.", at, cause.title, amount, attester)
 }
 
 // postponement is the event that moved a legal date.
