@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -221,11 +222,27 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 	return archive, nil
 }
 
-// receivedUntil applies the flag --until.
+// receivedUntil applies the flag --until. It returns an error if no checkpoint remains.
 func (a *app) receivedUntil(ctx context.Context, checkpoints checkpoint.Archive, until string) (checkpoint.Archive, error) {
 	if checkpoints == nil {
 		return nil, cli.MissingFlag("--checkpoints")
 	}
-	at, err := timetext.ParseAsOf(until, a.storeZone(ctx))
-	return checkpoint.Until(checkpoints, at), err
+
+	zone := a.storeZone(ctx)
+	at, err := timetext.ParseAsOf(until, zone)
+	if err != nil {
+		return nil, err
+	}
+
+	received := checkpoint.Until(checkpoints, at)
+	districts, err := received.Districts()
+	if err != nil {
+		return nil, err
+	}
+	if len(districts) == 0 {
+		// Show the offset, because the witness prints its times in UTC.
+		local := zone.Local(at).Format(time.RFC3339)
+		return nil, cli.BadInput("no checkpoint was received by %s; give a later time with --until", local)
+	}
+	return received, nil
 }
