@@ -166,7 +166,23 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 	if err := r.Print(shown); err != nil {
 		return err
 	}
+
+	if r.until == "" && failsNewerCheckpoint(result) {
+		fmt.Fprintln(r.Err, r.Tr("If this copy is older than the checkpoint, add --until with the time at which you asked for the copy."))
+	}
 	return auditFailure(result)
+}
+
+// failsNewerCheckpoint reports whether the audit failed because a log differs from a checkpoint that was received after
+// the database's date. An honest copy fails in that way if the district has kept working since the copy was made.
+func failsNewerCheckpoint(result auditview.Audit) bool {
+	found := result.FirstDiscrepancy
+	if found == nil || found.Checkpoint == nil || result.IsLost() {
+		return false
+	}
+
+	isAboutLog := found.Check == auditview.CheckCheckpointLog || found.Check == auditview.CheckCheckpointConfigLog
+	return isAboutLog && found.Checkpoint.After(result.Dated)
 }
 
 // auditFailure returns the error that sets the exit status of an audit, or nil if the audit has passed.
