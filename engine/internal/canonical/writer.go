@@ -128,7 +128,7 @@ func (w *Writer) writeHeader(tag uint64, size int) {
 
 func (w *Writer) checkOrder(tag uint64) {
 	if tag == 0 || tag < w.last {
-		panic("journal: tags out of order")
+		panic("canonical: tags out of order")
 	}
 	w.last = tag
 }
