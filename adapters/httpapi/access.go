@@ -65,7 +65,7 @@ func (c *call) approve(
 	in *struct {
 		District string `query:"district" maxLength:"64" doc:"The district; defaults to all that the caller administers"`
 		Body     struct {
-			Base string `json:"base" minLength:"1" maxLength:"64" doc:"The base from the response of GET /approval"`
+			Base string `json:"base" minLength:"1" maxLength:"64" doc:"The value of base in the response of GET /approval"`
 		}
 	},
 ) (admin.Approval, error) {

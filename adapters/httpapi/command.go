@@ -83,7 +83,7 @@ func (c *call) doCommand(
 	in *struct {
 		wire.CaseParam
 		wire.IdempotencyParam
-		Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it, which is its etag in quotes. The command fails with 412 if the case has changed since, and a program's move without it fails with 428" example:"\"3-9f2c1a7be0d34455\""`
+		Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller last saw it: the etag field, in quotes. The command fails with 412 if the case has changed since. A program's transition fails with 428 if this header is missing" example:"\"3-9f2c1a7be0d34455\""`
 		Body  wire.Command
 	},
 ) (doc view.CommandResult, err error) {

@@ -88,7 +88,7 @@ func (c *call) showDistrictFile(in *struct{ wire.DistrictParam }) (admin.Distric
 func (c *call) cancelPlan(
 	in *struct {
 		wire.DistrictParam
-		Plan string `path:"plan" maxLength:"64" doc:"The id of a plan in the district's history"`
+		Plan string `path:"plan" maxLength:"64" doc:"The id of a scheduled change in the district's history"`
 	},
 ) (doc adminview.ConfigLogHistory, err error) {
 	if err := admin.For(c.within(in.District)).CancelPlan(c.ctx(), in.Plan); err != nil {

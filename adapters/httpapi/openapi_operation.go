@@ -4,22 +4,22 @@ package httpapi
 var operationDescriptions = map[string]string{
 	"district-list": "Returns each district with its units, officers and procedures.",
 	"district-show": "Returns a list that contains only this district. With `at`, it shows the organisation as it was at that time.",
-	"district-history": "Lists every record of the district's register (its configuration history), oldest first, with the value before and after. " +
+	"district-history": "Lists every record of the district's configuration log, oldest first, with the value before and after. " +
 		"Records are never changed or removed.",
 	"district-calendar": "Returns the calendar that is used to count time limits. To check an old due date, request the version that its journal entry names.",
-	"district-load": "The body is the whole district file, in YAML. Only differences from the register are recorded. A file with a `base` line is refused with 409 if the district has changed since its export, even by an earlier load of the same file. A file without that line reopens no closed day. " +
-		"Open cases whose unit or officer was removed get a new holder. With `on`, the changes that the file would make today are scheduled for that date.",
+	"district-load": "The body is the whole district file, in YAML. Only differences from the current configuration are recorded. A file with a `base` line is refused with 409 if the district has changed since its export, even by an earlier load of the same file. A file without that line cannot reopen a closed day. " +
+		"Open cases whose unit or officer was removed get a new assignee. With `on`, the changes that the file would make today are scheduled for that date.",
 	"district-export": "The file contains a `base` line. Keep that line when you load the edited file, so that the load is refused if somebody has changed the district in between. " +
 		"Load the file with `dry_run` first to see what it changes and which open cases it affects.",
 	"district-cancel": "The district's history lists scheduled changes with their ids. The response is the updated history.",
-	"district-erase":  "The officer's id stays in the register and in the journals, which then show it in place of the name.",
+	"district-erase":  "The officer's id stays in the configuration log and in the journals, and is shown in place of the name.",
 
 	"procedure-list": "Lists every published version, including those that no district uses any more.",
 	"procedure-show": "Shows the rules of one version, with its texts in both languages.",
 	"procedure-lint": "The body is a procedure file, in YAML. Nothing is stored. A file with errors also gets status 200: read `ok`.",
 	"procedure-publish": "The body is a procedure file, in YAML. The rules of a published version never change. " +
-		"No district uses the version before it is adopted.",
-	"procedure-adopt": "Changes each standard in one transaction, and then its members copy it. One that cannot be reached catches up by itself. " +
+		"A district uses the version only after adopting it.",
+	"procedure-adopt": "A standard is the configuration that the wards of a province share. Each standard is changed in one transaction, and its member districts then copy the change. An unreachable district catches up automatically. " +
 		"Open cases keep their version. The caller must administer the standard.",
 
 	"case-list": "Returns one page of the district's cases that match all the filters. " +
@@ -28,7 +28,7 @@ var operationDescriptions = map[string]string{
 	"case-form": "Returns the form for opening a case, and changes nothing. The body is a draft of the request, because the form can depend on the values entered so far.",
 	"case-show": "Personal values and reasons are included only if the caller may read them. " +
 		"Use the `ETag` header of the current case as `If-Match` in a command.",
-	"case-options": "The body is a draft of a command; nothing is changed. A move that is listed as possible will be accepted once its form is filled in, " +
+	"case-options": "The body is a draft of a command; nothing is changed. A transition that is listed as possible will be accepted once its form is filled in, " +
 		"unless the case changes first.",
 	"case-do": "The entry is stored durably before the response is sent. Use `If-Match` to avoid acting on a case that has changed, " +
 		"and `Idempotency-Key` to make retries safe. If the command is refused, the error lists the events that are allowed.",
@@ -40,36 +40,36 @@ var operationDescriptions = map[string]string{
 	"case-values":  "Only auditors, the units that hold or have held the case, and the heads above those units may read its personal values. Erased values are omitted.",
 	"case-receipt": "Anyone who has the case number and the code can follow the case without signing in, so give them only to the applicant.",
 
-	"applicant-districts": "Needs no `Acting-For`. A district that cannot be reached is named under `missing`.",
-	"applicant-offers":    "Needs no `Acting-For`. An offer that is not `online` can be applied for only at the desk.",
-	"applicant-offer":     "Needs no `Acting-For`. The `form` is a JSON Schema of the `input` of an application.",
-	"applicant-upload": "The body is the file itself, not a form. Its type is read from its bytes, and a file of no accepted type gets status 422. " +
-		"Only the same applicant can use the `id`. A receipt can upload only while one of its actions takes a file.",
-	"applicant-apply": "Needs `Acting-For`. Send a `key` or an `Idempotency-Key`, so that a retry cannot open a second case. " +
+	"applicant-districts": "The `Acting-For` header is not required. A district that cannot be reached is named under `missing`.",
+	"applicant-offers":    "The `Acting-For` header is not required. An offer that is not `online` can be applied for only at the desk.",
+	"applicant-offer":     "The `Acting-For` header is not required. The `form` is a JSON Schema of the `input` of an application.",
+	"applicant-upload": "The body is the file itself, not a form. The file's type is detected from its content, and an unsupported type gets status 422. " +
+		"Only the same applicant can use the `id`. A caller who uses a receipt can upload only while one of the case's actions accepts a file.",
+	"applicant-apply": "The `Acting-For` header is required. Send a `key` or an `Idempotency-Key`, so that a retry cannot open a second case. " +
 		"If the input is refused, `errors` names every bad field.",
-	"applicant-cases": "Lists the cases that a service of this name has opened for this applicant, newest first, without actions and papers. " +
-		"A district that cannot be reached is named under `missing`. A receipt lists its one case.",
+	"applicant-cases": "Lists the cases that the calling service, identified by its name, has opened for this applicant. The newest case comes first, and actions and papers are omitted. " +
+		"A district that cannot be reached is named under `missing`. A caller who uses a receipt gets only the case of that receipt.",
 	"applicant-case": "Another person's case gets status 404. With a receipt, an unknown number and a wrong code both get 401. " +
-		"Failed attempts are limited by case number and by client address, and then get 429.",
-	"applicant-do": "The action's id is also its idempotency key, so the same input again is a retry, even after the action has gone. " +
-		"Other input, or a request that has changed, gets status 409. If the input is refused, `errors` names every bad field.",
-	"applicant-paper": "A paper of the kind `file` comes as a download. Any other is a slip, which comes as JSON or, " +
+		"Failed attempts are limited by case number and by client address. Attempts over the limit get 429.",
+	"applicant-do": "The action's id is also its idempotency key. Sending the same input again is a safe retry, even if the action is no longer offered. " +
+		"The status is 409 if the input differs from the first attempt, or if the office's request has changed. If the input is refused, `errors` names every bad field.",
+	"applicant-paper": "A paper of the kind `file` is returned as a download. Any other paper is a slip, which is returned as JSON or, " +
 		"with `Accept: text/html`, as a self-contained page for printing. Nothing is recorded.",
 
 	"attachment-upload": "The body is the file itself, not a form. To submit the file, put the `id` from the response into the `input` of a command, under the name of its document.",
 	"document-get":      "Returns the document's latest attachment exactly as it was uploaded. The caller must be allowed to read the case's personal values.",
 
-	"mine": "Takes the same filters and paging parameters as the list of cases. `why` explains why each case is in the officer's work list.",
+	"mine": "Takes the same filters and paging parameters as the list of cases. The `why` field gives the reason that each case is in the officer's work list.",
 	"find": "Takes the same filters and paging parameters as the list of cases. Applicants' names are included if the caller may read them.",
 	"overview": "Reads precomputed summaries, so it is fast even for many districts. To get the cases behind a figure, list cases " +
-		"with the filters `pending`, `result_overdue`, `missed_in`, `overrun_in`, `on_time_in` or `circulating`. " +
+		"with the filters `pending`, `result_overdue`, `missed_in`, `overrun_in`, `on_time_in` or `looping`. " +
 		"The page `/city/excel` has the same figures as a workbook.",
-	"report-procedure": "Has the figures of the process map. The queues are those of now, whatever the period. " +
-		"If the period includes today, the times and moves also cover every open case, as if its step ended now.",
-	"work-log": "Each item is a case received, or a step that the officer held or ended, with its times from the case's account.",
+	"report-procedure": "Returns the figures of the process map. The queues always show the current situation, regardless of the period. " +
+		"If the period includes today, the times and transitions also cover every open case, as if its step ended now.",
+	"work-log": "Each item is a case received, or a step that the officer held or ended, with its times from the case's time breakdown.",
 	"feed": "The stream stays open, and contains no personal values. Positions count from 1 in commit order, " +
 		"so a client that reconnects with the id of the last event that it handled gets every later event. " +
-		"They may have gaps: the entries of confidential cases that are hidden from the caller are omitted, and so are those of damaged journals.",
+		"Positions may have gaps: the entries of confidential cases that are hidden from the caller are omitted, and so are those of damaged journals.",
 
 	"notifications-show": "The e-mail address comes from the district file. Notifications are sent only if the server's operator has configured a mail server or a gateway.",
 	"notifications-set":  "Replaces all of the caller's settings. With no topics, the caller gets no notifications.",
@@ -88,19 +88,19 @@ var operationDescriptions = map[string]string{
 		"A service uses the `Acting-For` header to say whom it acts for. The caller must be signed in, because a token cannot create another token.",
 	"token-revoke":    "The response lists the tokens that remain.",
 	"approval-show":   "After a restore, a district sends no messages and rejects every token with `awaiting_approval`, so the caller must be signed in.",
-	"approval-give":   "The register records who approved. Tokens that were revoked after the backup was taken become valid again, so revoke them first.",
+	"approval-give":   "The configuration log records who approved. Tokens that were revoked after the backup was taken become valid again, so revoke them first.",
 	"password-change": "Needs the current password, and the second factor if the login has one. Tokens are not revoked.",
 	"invitation-new":  "The link works once, until it expires. It replaces any earlier link for the same officer.",
 
 	"report": "Analyses the district's journals over a period. A finding needs review and is not an accusation. Officers are never ranked.",
-	"audit-request": "Replays every entry from the register and the procedure, and compares the result and its hash with the stored entry. " +
-		"The audit runs in the background. While one is queued or running, the response describes that one.",
+	"audit-request": "Recomputes every journal entry from the configuration log and the procedure, and compares the result and its hash with the stored entry. " +
+		"The audit runs in the background. If an audit is already queued or running, the response describes that audit.",
 	"audit-latest": "The status is 404 if no audit has been requested since the district was last restored or merged. " +
 		"Auditors share one latest audit. All other callers share another, which does not count confidential cases. " +
-		"The state is `done` even if there is a discrepancy: check `audit.ok`. The server does not have the witnesses' seals, so this audit cannot rule out a rewritten history.",
-	"checkpoint-list": "Requires no sign-in. A witness requests the seal of each listed district. A district that was merged into another still has its own seal.",
-	"district-checkpoint": "Requires no sign-in, so the operator cannot lock a witness out by disabling its login. A seal (a signed checkpoint) reveals only how many " +
-		"entries and register records there are. Store `checkpoint` together with the time at which you received it.",
+		"The state is `done` even if there is a discrepancy: check `audit.ok`. The server does not have the witnesses' checkpoints, so this audit cannot rule out a rewritten history.",
+	"checkpoint-list": "Requires no sign-in. A witness requests the checkpoint of each listed district. A district that was merged into another still has its own checkpoint.",
+	"district-checkpoint": "Requires no sign-in, so the operator cannot lock a witness out by disabling its login. A checkpoint reveals only how many " +
+		"journal entries and configuration records there are. Store `checkpoint` together with the time at which you received it.",
 	"case-audit": "Replays one case as a district audit does, and also returns the hash of each entry.",
-	"coverage":   "Compares each district's register with the standard of its province. It has no figures of cases.",
+	"coverage":   "Compares each district's configuration with the standard of its province. The response contains no case statistics.",
 }

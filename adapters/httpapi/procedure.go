@@ -44,12 +44,12 @@ func (c *call) adopt(
 	in *struct {
 		Body struct {
 			Procedure string   `json:"procedure,omitempty" maxLength:"64" doc:"The name of a published procedure" example:"extract"`
-			Version   int      `json:"version,omitempty" minimum:"1" doc:"Its version; defaults to the latest, and to all when withdrawing" example:"1"`
+			Version   int      `json:"version,omitempty" minimum:"1" doc:"The procedure's version; defaults to the latest, or to all versions when withdrawing" example:"1"`
 			Decision  string   `json:"decision,omitempty" maxLength:"200" doc:"In place of a procedure: the number of a decision, for all versions that name it"`
 			Calendar  string   `json:"calendar,omitempty" maxLength:"262144" doc:"In place of a procedure: the text of a calendar file"`
-			Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts, as for a pilot; defaults to all wards of each standard that the caller administers"`
+			Districts []string `json:"districts,omitempty" maxItems:"10000" doc:"The ids of the districts, for example to try a version in a few wards first; defaults to all wards of each standard that the caller administers"`
 			On        string   `json:"on,omitempty" maxLength:"10" doc:"The date from which it is in force; defaults to the date in the procedure, or now" example:"2027-01-01"`
-			Variant   bool     `json:"variant,omitempty" doc:"Allow a procedure beside another with the same national code and level"`
+			Variant   bool     `json:"variant,omitempty" doc:"Allow the procedure even if another has the same national code and level"`
 			Withdraw  bool     `json:"withdraw,omitempty" doc:"Return to the previous version; without a version, stop running the procedure"`
 			DryRun    bool     `json:"dry_run,omitempty" doc:"Only check. Unbound roles and other obstacles are then listed in the response instead of causing an error"`
 		}

@@ -80,8 +80,8 @@ func (c *call) listCheckpointedLogs(*struct{}) (audit.CheckpointedLogs, error) {
 func (c *call) showCheckpoint(
 	in *struct {
 		wire.DistrictParam
-		Since          int64 `query:"since" minimum:"0" doc:"The size of an earlier seal: also prove that the log still begins with those entries"`
-		ConfigLogSince int64 `query:"config_log_since" minimum:"0" doc:"The register's size in that seal: also prove that the register still begins with those records"`
+		Since          int64 `query:"since" minimum:"0" doc:"The log size in an earlier checkpoint. The response then includes a proof that the log still begins with those entries"`
+		ConfigLogSince int64 `query:"config_log_since" minimum:"0" doc:"The size of the configuration log in an earlier checkpoint. The response then includes a proof that the configuration log still begins with those records"`
 	},
 ) (audit.Checkpoint, error) {
 	return c.checkpointer.Checkpoint(c.ctx(), in.District, audit.CheckpointSizes{Entries: in.Since, Records: in.ConfigLogSince})

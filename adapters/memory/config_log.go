@@ -23,7 +23,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 			district = newDistrict()
 		}
 		if size := int64(len(district.configLog)); size != expect {
-			return fmt.Errorf("register of %q is at %d, not %d: %w", name, size, expect, store.ErrConflict)
+			return fmt.Errorf("configuration log of %q is at %d, not %d: %w", name, size, expect, store.ErrConflict)
 		}
 
 		// Nothing can be rolled back here, so all records are checked before the first is added.

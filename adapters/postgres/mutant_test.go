@@ -70,7 +70,7 @@ func mutate(t testing.TB, address string, replacements []string) {
 // races runs the race checks until one fails, and returns its failures.
 func races(t *testing.T, address string) (failures []string) {
 	for _, c := range storetest.Races() {
-		if strings.Contains(c.Name, "register") {
+		if strings.Contains(c.Name, "configuration log") {
 			continue
 		}
 		empty(t, address)

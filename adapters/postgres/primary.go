@@ -24,7 +24,7 @@ import (
 // straggleTimeout is how long the other hosts may take once an acceptable one has answered.
 const straggleTimeout = 2 * time.Second
 
-var errNoPrimary = fmt.Errorf("%w: no host is the one latest primary", store.ErrUnavailable)
+var errNoPrimary = fmt.Errorf("%w: cannot identify a single most recent primary among the hosts", store.ErrUnavailable)
 
 // host is one of the hosts of a URL.
 type host struct {

@@ -66,12 +66,12 @@ func appendError(answer []byte, district string, expect int64) error {
 		At   time.Time // with resultPast, the time that a record must not precede
 	}
 	if err := json.Unmarshal(answer, &result); err != nil {
-		return fmt.Errorf("%w: the register of %q answered %s: %w", store.ErrCorrupt, district, answer, err)
+		return fmt.Errorf("%w: the configuration log of %q answered %s: %w", store.ErrCorrupt, district, answer, err)
 	}
 
 	switch result.Kind {
 	case resultConflict:
-		return fmt.Errorf("register of %q is at %d, not %d: %w", district, result.Size, expect, store.ErrConflict)
+		return fmt.Errorf("configuration log of %q is at %d, not %d: %w", district, result.Size, expect, store.ErrConflict)
 	case resultPast:
 		return &store.PastError{District: district, NotBefore: result.At.UTC()}
 	case resultUnknown:

@@ -19,7 +19,7 @@ var _ store.Joiner = (*Store)(nil)
 func (s *Store) CheckJoin() error { return nil }
 
 // errNotWon rolls back the transaction of a change that has not won.
-var errNotWon = errors.New("the change has not won")
+var errNotWon = errors.New("the change was not committed")
 
 // CommitWith implements [store.Joiner]. No other write to the file can go ahead while first runs, until it times out or
 // ctx ends. The program's tables must be in this file, and must be created after the store has created it. A backup

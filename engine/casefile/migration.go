@@ -47,7 +47,7 @@ func checkMigrationEntry(c *Case, e *journal.Entry) string {
 	case e.Migration.From != c.Version:
 		return "migrates from a version that the case is not on"
 	case changesMoreThanVersion(c, e):
-		return "a migration changes the state, the holder, a value or a document"
+		return "a migration changes the state, the assignee, a value or a document"
 	}
 	return ""
 }

@@ -74,7 +74,7 @@ func (d *decider) applyConfigLogChange(at time.Time) (changed bool, err error) {
 	d.setView(at)
 	cal := d.calendars.CalendarAt(at)
 	if cal == nil { // a safeguard, because the case was opened under a calendar that was recorded earlier
-		return false, errors.New("decider: the register has no calendar at " + at.String())
+		return false, errors.New("decider: the configuration log has no calendar at " + at.String())
 	}
 
 	hasNewCalendar := cal.Version() != d.c.Calendar

@@ -123,7 +123,7 @@ func DecideUnder(
 	}
 	cal := calendarOf(calendars, c, now)
 	if cal == nil {
-		return fmt.Errorf("%w: %q is not in the register", errCalendar, c.Calendar)
+		return fmt.Errorf("%w: %q is not in the configuration log", errCalendar, c.Calendar)
 	}
 	return decide(env{edition: edition, m: m, cal: cal, calendars: calendars, org: org, c: c, cmd: cmd}, now, buf)
 }

@@ -18,7 +18,7 @@ func (c *Change) Check() error {
 	namesCase := row.District != "" && row.Case != uuid.Nil
 	hasNegativeCounter := c.Expect < 0 || c.Fence < 0 || c.ConfigLog < 0
 	if !namesCase || hasNegativeCounter || len(c.Entries) == 0 {
-		return invalid("a change needs a district, a case, an entry, and an expected sequence, register position and fence of at least 0")
+		return invalid("a change needs a district, a case, an entry, and an expected sequence, configuration log position and fence of at least 0")
 	}
 	if row.Seq != c.Expect+int64(len(c.Entries)) {
 		return invalid("the row's sequence %d does not equal the expected sequence %d plus %d entries",
@@ -225,7 +225,7 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 		hasAssignee := row.Unit != "" || row.Officer != ""
 		hasDueDate := !row.Due.IsZero() || !row.Late.IsZero()
 		if row.Outcome != "" && (hasAssignee || hasDueDate) {
-			return invalid("the summary of an ended case still has a holder or a due date")
+			return invalid("the summary of an ended case still has an assignee or a due date")
 		}
 
 		err := checkText(row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found, row.WorklistRow)

@@ -17,7 +17,7 @@ func TestTypedErrorsMatchTheirSentinelAndGiveDetails(t *testing.T) {
 	if !errors.Is(corrupt, ErrCorrupt) || errors.Is(corrupt, ErrPast) {
 		t.Errorf("%v is not an ErrCorrupt only", corrupt)
 	}
-	if got, want := past.Error(), `register of "d1": a record cannot be dated before 1970-01-01T00:00:00Z`; got != want {
+	if got, want := past.Error(), `configuration log of "d1": a record cannot be dated before 1970-01-01T00:00:00Z`; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if got, want := corrupt.Error(), `district "d1", case 00000000-0000-0000-0000-000000000000, entry 3: a hash of the wrong length`; got != want {

@@ -94,7 +94,7 @@ type PastError struct {
 
 func (e *PastError) Error() string {
 	notBefore := e.NotBefore.Format(time.RFC3339Nano)
-	return fmt.Sprintf("register of %q: a record cannot be dated before %s", e.District, notBefore)
+	return fmt.Sprintf("configuration log of %q: a record cannot be dated before %s", e.District, notBefore)
 }
 
 // Is makes a PastError an ErrPast.

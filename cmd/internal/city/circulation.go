@@ -380,7 +380,7 @@ func pushUp(p *process) {
 
 	// Nobody sits on a case while on leave.
 	if runningTime(p.cal, since, p.city.now, p.absencesOf(assignee.Officer)) < p.cal.Between(since, p.city.now) {
-		p.label(Label{Indicator: "passed-on", From: since, Units: []string{assignee.Unit}, Ambiguous: "the holder took leave"})
+		p.label(Label{Indicator: "passed-on", From: since, Units: []string{assignee.Unit}, Ambiguous: "the assignee took leave"})
 	}
 
 	// The higher unit does the step. A detour could bring the case back with something new, which excuses the pass.

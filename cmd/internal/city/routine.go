@@ -373,7 +373,7 @@ func (p *process) backOff(actor, onBehalfOf string) {
 		if p.failures >= returnsInLoop {
 			p.label(Label{
 				Indicator: "ping-pong", Alternative: "passed-on", From: p.city.now, Units: []string{v.Assignee.Unit},
-				Ambiguous: "the case was released again and again, because no move was accepted",
+				Ambiguous: "the case was released again and again, because no transition was accepted",
 			})
 		}
 	}

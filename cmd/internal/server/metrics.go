@@ -37,14 +37,14 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	ready, health := s.readiness(r.Context(), alerts)
 	writeAlerts(out, alerts)
 	out.gauge("motcua_ready", "Whether /readyz succeeds.", number(ready.Ready))
-	out.gauge("motcua_behind_entries", "The most entries that a reader of a district has yet to process.", float64(ready.Behind))
+	out.gauge("motcua_behind_entries", "The largest backlog of any reader of a district's log, in entries.", float64(ready.Behind))
 	out.family("motcua_commit_duration_seconds", "summary", "The time to commit a batch of commands.")
 	metrics.WriteCounterFloat64(out, "motcua_commit_duration_seconds_sum", health.CommitTime.Seconds())
 	metrics.WriteCounterFloat64(out, "motcua_commit_duration_seconds_count", float64(health.Commits))
 
 	if pg := s.backend.Postgres; pg != nil {
 		pool := pg.Pool()
-		out.gauge("motcua_pool_max_connections", "The size of the pool of connections.", float64(pool.MaxOpenConnections))
+		out.gauge("motcua_pool_max_connections", "The maximum size of the database connection pool.", float64(pool.MaxOpenConnections))
 		out.gauge("motcua_pool_used_connections", "The connections in use.", float64(pool.InUse))
 		out.counter("motcua_pool_wait_seconds_total", "The time spent waiting for a connection.", pool.WaitDuration.Seconds())
 	}
@@ -52,7 +52,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	// The totals are nil if their last reading has failed, or if the first has not finished yet.
 	if totals := awaitTotals(brief); totals != nil {
 		out.gauge("motcua_districts", "The districts that responded.", float64(totals.Districts))
-		out.gauge("motcua_cases_open", "The open applications of those districts.", float64(totals.Open))
+		out.gauge("motcua_cases_open", "The open applications in the districts that responded.", float64(totals.Open))
 		out.gauge("motcua_cases_overdue", "The open cases in which an office is late.", float64(totals.Overdue))
 	}
 

@@ -366,7 +366,7 @@ func otherValue(d dice, value, another any, columnType string) any {
 func TestChangedCells(t *testing.T) {
 	total, err := strconv.Atoi(os.Getenv("MOTCUA_CELLS"))
 	if err != nil {
-		t.Skip("MOTCUA_CELLS is not set; ./test.sh seals sets it")
+		t.Skip("MOTCUA_CELLS is not set; ./test.sh checkpoints sets it")
 	}
 	const cellsPerRun = 125 // more than a database has columns
 	changed := map[string]int{}

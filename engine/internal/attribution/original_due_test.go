@@ -53,7 +53,7 @@ func (w *ward) wantOriginalDue(want string) {
 		got += fmt.Sprint(", ", hours(time.Duration(d.Seconds)*time.Second), " ", d.AttestedBy)
 	}
 	if got != want {
-		w.t.Errorf("the first promise is %q, want %q", got, want)
+		w.t.Errorf("the original due date is %q, want %q", got, want)
 	}
 
 	for _, status := range []casefile.OriginalDueStatus{"late", "pending", "kept", "confirmed", "unconfirmed"} {

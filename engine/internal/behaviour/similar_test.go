@@ -176,7 +176,7 @@ func TestAnUnrelatedRequestOfTheSameApplicantInheritsNothing(t *testing.T) {
 	}
 	// Four working days from Monday 23 March end on Friday the 27th.
 	if promised := Deref(meals.OriginalDue).Due; !promised.Equal(march(27, 17)) {
-		t.Errorf("the first promise is %v, want %v", promised, march(27, 17))
+		t.Errorf("the original due date is %v, want %v", promised, march(27, 17))
 	}
 	c.CheckAudit()
 }

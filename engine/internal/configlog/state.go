@@ -417,7 +417,7 @@ func (s *State) IndicatorSetVersion(version string) *finding.IndicatorSet {
 
 // ErrBackdated means that a change was dated before the last record. A change takes
 // effect no earlier than it is recorded.
-var ErrBackdated = errors.New("dated before the last record of the register")
+var ErrBackdated = errors.New("dated before the last record of the configuration log")
 
 // ErrInvalidFile means that a file belongs to another district or fails
 // organisation.File.Check.

@@ -54,7 +54,7 @@ var commitChecks = []Check{
 			o := commit(t, s, change("d1", id(1), expect, 1, cmd(9)))[0]
 			wantKind(t, o, store.Conflict)
 			if o.Seq != 2 || o.ConfigLog != 1 {
-				t.Errorf("conflict at sequence %d, register %d, want 2 and 1", o.Seq, o.ConfigLog)
+				t.Errorf("conflict at sequence %d, configuration log position %d, want 2 and 1", o.Seq, o.ConfigLog)
 			}
 		}
 		if got := journal(t, s, "d1", id(1)); len(got) != 2 {
@@ -164,7 +164,7 @@ func commitAgainstConfigLog(t testing.TB, db store.Store) {
 		}
 		// A conflict reports the register's last position, whichever position the change knew.
 		if outcome.Kind == store.Conflict && outcome.ConfigLog != 4 {
-			t.Errorf("%s: conflict names register position %d, want 4", test.name, outcome.ConfigLog)
+			t.Errorf("%s: conflict names configuration log position %d, want 4", test.name, outcome.ConfigLog)
 		}
 	}
 }
@@ -305,7 +305,7 @@ var malformations = map[string]func(*store.Change){
 	"an entry without bytes":            func(c *store.Change) { c.Entries[0].Bytes = nil },
 	"an instant finer than microsecond": func(c *store.Change) { c.Row.At = hour(2).Add(1) },
 	"no instant":                        func(c *store.Change) { c.Row.At = time.Time{} },
-	"a register before its beginning":   func(c *store.Change) { c.ConfigLog = -1 },
+	"a negative config log position":    func(c *store.Change) { c.ConfigLog = -1 },
 	"no case":                           func(c *store.Change) { c.Row.Case = uuid.Nil },
 	"two commands":                      func(c *store.Change) { c.Entries[0].Command = cmd(777) },
 	"a private value of no entry":       func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 3, Name: "x"}} },
@@ -395,7 +395,7 @@ var replayChecks = []Check{
 
 var raceChecks = []Check{
 	{Name: "one command sent by several at once wins once and replays for the rest", Run: raceCommand},
-	{Name: "concurrent appends to a register: one wins each position", Run: raceConfigLog},
+	{Name: "concurrent appends to a configuration log: one wins each position", Run: raceConfigLog},
 	{Name: "an order of all calls explains the results of concurrent callers, and the logs", Run: checkLinearizable},
 }
 

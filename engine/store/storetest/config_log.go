@@ -22,7 +22,7 @@ var configLogChecks = []Check{
 		for _, after := range []int64{0, 1, 255, 256, 299, 300, 400} {
 			same(t, "register", collect(t, s.ConfigLog(ctx, "d1", after)), want[min(after, 300):])
 		}
-		same(t, "register of an unknown district", collect(t, s.ConfigLog(ctx, "nowhere", 0)), nil)
+		same(t, "configuration log of an unknown district", collect(t, s.ConfigLog(ctx, "nowhere", 0)), nil)
 	}},
 	{Name: "an append elsewhere than at the end conflicts", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
@@ -107,7 +107,7 @@ var configLogChecks = []Check{
 		o := commit(t, s, decided)[0]
 		wantKind(t, o, store.Conflict)
 		if o.ConfigLog != 2 || o.Seq != 0 {
-			t.Errorf("conflict at sequence %d, register %d, want 0 and 2", o.Seq, o.ConfigLog)
+			t.Errorf("conflict at sequence %d, configuration log position %d, want 0 and 2", o.Seq, o.ConfigLog)
 		}
 		_, err := store.Case(ctx, s, "d1", id(1))
 		wantError(t, err, store.ErrNotFound)

@@ -127,7 +127,7 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 	ch := change(name, caseID, expect, rapid.IntRange(1, 3).Draw(rt, "entries"), command)
 	ch.Row.At = district.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(rt, "minutes")) * time.Minute)
 	// A draw of 8 or 9 leaves the change one record behind the register. A negative wake sets no timer.
-	ch.ConfigLog = int64(len(district.configLog) - rapid.IntRange(0, 9).Draw(rt, "behind the register")/8)
+	ch.ConfigLog = int64(len(district.configLog) - rapid.IntRange(0, 9).Draw(rt, "behind the configuration log")/8)
 	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)
 	}

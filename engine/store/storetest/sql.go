@@ -69,7 +69,7 @@ func tryCommit(s store.Store, c store.Change) error {
 		return err
 	}
 	if outcomes[0].Kind != store.Won {
-		return fmt.Errorf("the change has not won: %+v", outcomes[0])
+		return fmt.Errorf("the change was not committed: %+v", outcomes[0])
 	}
 	return nil
 }

@@ -18,14 +18,14 @@ func (in *Input) UnmarshalJSON(data []byte) error {
 // Form is the payload of a command. The options of a case say which input each move takes.
 type Form struct {
 	For     string `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
-	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the form of the move asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, extend-TIMER, unit-CHILD or item-N. A value has its JSON type or is text. A document is a list of upload ids, or on_paper. A list of one counts as its element, and an empty value as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take request, and the first two due" example:"{\"copies\": 2}"`
-	Finding string `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if it has one already"`
+	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the transition's form asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, extend-TIMER, unit-CHILD or item-N. A value may be sent as its JSON type or as a string. A document is a list of upload ids, or on_paper. A list with one element is treated as that element. An empty value is treated as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take the key request. The events request.ask and request.extend also take the key due" example:"{\"copies\": 2}"`
+	Finding string `json:"finding,omitempty" maxLength:"128" doc:"For answer_finding, optional: a finding that the answer must cover, even if the finding already has an answer"`
 }
 
 // Opening is the request body that opens a case.
 type Opening struct {
 	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
-	Event     string `json:"event,omitempty" enum:"open" doc:"The event of an opening's option, which may be sent back or left out"`
+	Event     string `json:"event,omitempty" enum:"open" doc:"Optional: the event named in the option for opening a case"`
 	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	Key       string `json:"key,omitempty" maxLength:"128" doc:"Your own key for the case, accepted wherever a case number is. It must not contain personal data. Repeating the request with the same key returns the first response, so Idempotency-Key is not used"`
 	Follows   string `json:"follows,omitempty" maxLength:"128" doc:"The earlier case that the new case corrects, repeats or appeals against. If the earlier case was voided, the new case takes over its key. Cases are linked only by this field, which cannot be added later"`
@@ -50,7 +50,7 @@ type Draft struct {
 // Takeover is the request body that reassigns all of an officer's open cases.
 type Takeover struct {
 	From     string `json:"from" minLength:"1" maxLength:"128" doc:"The officer who holds the cases"`
-	To       string `json:"to" minLength:"1" maxLength:"128" doc:"The officer who gets them"`
+	To       string `json:"to" minLength:"1" maxLength:"128" doc:"The officer who receives the cases"`
 	District string `json:"district,omitempty" maxLength:"64" doc:"The district; defaults to the caller's"`
 	DryRun   bool   `json:"dry_run,omitempty" doc:"Only report what would be reassigned"`
 }

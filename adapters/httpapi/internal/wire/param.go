@@ -42,32 +42,32 @@ type ListParams struct {
 	Ended         bool     `query:"ended" doc:"Only ended cases"`
 	Pending       bool     `query:"pending" doc:"Only cases that have no result yet and have not ended"`
 	ResultOverdue bool     `query:"result_overdue" doc:"Only cases that are past the applicant's due date"`
-	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue or step late"`
+	Overdue       bool     `query:"overdue" doc:"Only cases that are overdue, or past the time limit of their current step"`
 	Suspended     bool     `query:"suspended" doc:"Only suspended cases"`
 	Looping       bool     `query:"looping" doc:"Only open cases that are in a loop"`
-	OriginalDue   string   `query:"original_due" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose first promise has this status"`
+	OriginalDue   string   `query:"original_due" enum:"kept,confirmed,unconfirmed,late,pending" doc:"Only cases whose original due date has this status"`
 	MissedIn      string   `query:"missed_in" maxLength:"18" doc:"Only cases that first missed their due date in this period, such as 2026-W50 or 2026-W38..2026-W50"`
 	OnTimeIn      string   `query:"on_time_in" maxLength:"18" doc:"Only applications that got their result, or ended, on time in this period"`
-	PassedIn      string   `query:"passed_in" maxLength:"18" doc:"Only cases received in this period that were passed round"`
-	Explained     bool     `query:"explained" doc:"With passed_in, the cases whose answers were accepted instead"`
-	OverrunIn     string   `query:"overrun_in" maxLength:"18" doc:"Only the cases behind the excess time of this period in the overview"`
-	Charged       string   `query:"charged" maxLength:"128" doc:"Narrows a figure of the overview to this unit or, with overrun_in, to this officer, which needs the right to their work log"`
+	PassedIn      string   `query:"passed_in" maxLength:"18" doc:"Only cases received in this period that were passed around between offices (buck-passing)"`
+	Explained     bool     `query:"explained" doc:"With passed_in: list instead the cases whose explanations were accepted"`
+	OverrunIn     string   `query:"overrun_in" maxLength:"18" doc:"Only cases that contribute to the overview's overrun for this period"`
+	Charged       string   `query:"charged" maxLength:"128" doc:"Narrows a figure of the overview to this unit or, with overrun_in, to this officer. Naming an officer requires permission to read that officer's work log"`
 	Step          string   `query:"step" maxLength:"64" doc:"With overrun_in or worked_in: count only this step"`
 	States        []string `query:"states" maxItems:"200" doc:"Only cases in one of these states"`
-	Unassigned    bool     `query:"unassigned" doc:"Only cases that no officer holds; with charged, only excess of the unit itself"`
+	Unassigned    bool     `query:"unassigned" doc:"Only cases that no officer holds; with charged, only the overrun of the unit itself"`
 	OtherWaits    bool     `query:"other_waits" doc:"Only cases that wait for anything but an outside body"`
-	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with overrun_in, only its excess"`
-	StepLate      bool     `query:"step_late" doc:"Only cases that are step late, but not overdue"`
+	Agency        string   `query:"agency" maxLength:"256" doc:"Only cases that wait for this outside body; with overrun_in, only that body's overrun"`
+	StepLate      bool     `query:"step_late" doc:"Only cases that are past the time limit of their current step, but not overdue"`
 	ReceivedIn    string   `query:"received_in" maxLength:"18" doc:"Only applications received in this period"`
 	PendingAfter  string   `query:"pending_after" maxLength:"18" doc:"Only cases that were pending at the end of this period"`
-	WasOverdue    bool     `query:"was_overdue" doc:"With pending_after: only cases that were overdue then"`
+	WasOverdue    bool     `query:"was_overdue" doc:"With pending_after: only cases that were overdue at the end of that period"`
 	MeasuredIn    string   `query:"measured_in" maxLength:"18" doc:"Only cases that the process map measures for this period"`
-	From          string   `query:"moved_from" maxLength:"128" doc:"With measured_in: only cases that made a move from this state"`
-	To            string   `query:"moved_to" maxLength:"128" doc:"With measured_in: only cases that made a move to this state"`
-	WorkedIn      string   `query:"worked_in" maxLength:"18" doc:"Only cases with a step in a work log for this period; step narrows the step"`
+	From          string   `query:"moved_from" maxLength:"128" doc:"With measured_in: only cases that made a transition from this state"`
+	To            string   `query:"moved_to" maxLength:"128" doc:"With measured_in: only cases that made a transition to this state"`
+	WorkedIn      string   `query:"worked_in" maxLength:"18" doc:"Only cases with a step in a work log for this period. Use the step parameter to select one step"`
 	Worker        string   `query:"worker" maxLength:"128" doc:"With worked_in: only cases in the work log of this officer"`
-	SentBack      bool     `query:"sent_back" doc:"Only cases in which the move of measured_in, or the step of worked_in, sent the case back"`
-	FoundIn       string   `query:"found_in" maxLength:"18" doc:"Only cases behind the findings of this period in the overview"`
+	SentBack      bool     `query:"sent_back" doc:"Only cases in which the transition selected by measured_in, or the step selected by worked_in, sent the case back"`
+	FoundIn       string   `query:"found_in" maxLength:"18" doc:"Only cases that contribute to the overview's findings for this period"`
 	Family        string   `query:"family" maxLength:"128" doc:"With found_in: only cases of this family of findings, such as delay"`
 	Unanswered    bool     `query:"unanswered" doc:"With found_in: only cases with a finding that nobody has answered"`
 	DueFrom       string   `query:"due_from" maxLength:"40" doc:"Due on or after this date or time" example:"2026-11-16"`

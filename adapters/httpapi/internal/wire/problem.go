@@ -26,7 +26,7 @@ type Problem struct {
 	FieldErrors []InvalidInput    `json:"errors,omitempty" doc:"Every error in the input"`
 
 	Position *int64 `json:"position,omitempty" doc:"With code gone: the last position at which the client's copy of the log is known to match the server's"`
-	After    string `json:"after,omitempty" doc:"With code gone: that position as a feed id, to resume after"`
+	After    string `json:"after,omitempty" doc:"With code gone: the feed id of the last position that is known to match. Resume the feed after this id"`
 }
 
 // InvalidInput is one error in the input.

@@ -115,7 +115,7 @@ func measureServer(ctx context.Context, opts Options, db database, steps *progre
 	}
 
 	if err := result.compareTransitions(ctx, opts, fix, web, steps); err != nil {
-		return ServerResult{}, fmt.Errorf("move: %w", err)
+		return ServerResult{}, fmt.Errorf("transition: %w", err)
 	}
 	result.Peak = peakMemory(server.Process.Pid)
 	return result, nil

@@ -128,7 +128,7 @@ func (rs *ConfigLogs) read(ctx context.Context, name string, shouldCache bool) (
 
 	next, err := state.With(records)
 	if err != nil {
-		return nil, fmt.Errorf("%w: register of %q: %w", store.ErrCorrupt, name, err)
+		return nil, fmt.Errorf("%w: configuration log of %q: %w", store.ErrCorrupt, name, err)
 	}
 	if shouldCache {
 		return rs.put(next, generation), nil
@@ -198,7 +198,7 @@ func (rs *ConfigLogs) Records(ctx context.Context, name string, after int64) ([]
 		}
 		r, err := configlog.Decode(rec.Bytes)
 		if err != nil {
-			return nil, fmt.Errorf("%w: register of %q, record %d: %w", store.ErrCorrupt, name, rec.Position, err)
+			return nil, fmt.Errorf("%w: configuration log of %q, record %d: %w", store.ErrCorrupt, name, rec.Position, err)
 		}
 		records = append(records, r)
 	}

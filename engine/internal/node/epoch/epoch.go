@@ -197,7 +197,7 @@ func (k *Tracker) beginEpoch(
 			// at the same position, the store's count of the records must be wrong.
 			conflicts[state.Position]++
 			if conflicts[state.Position] > concurrent.Retries {
-				return nil, fmt.Errorf("%w: the register of %q does not have its stored size", store.ErrCorrupt, district)
+				return nil, fmt.Errorf("%w: the configuration log of %q does not have its stored size", store.ErrCorrupt, district)
 			}
 		case errors.Is(err, store.ErrPast):
 			// Something later was written since the end of the log was read. Try again.
@@ -207,7 +207,7 @@ func (k *Tracker) beginEpoch(
 			return next, k.activate(ctx, db, next)
 		}
 	}
-	return nil, fmt.Errorf("register of %q: %w", district, concurrent.ErrOvertaken)
+	return nil, fmt.Errorf("configuration log of %q: %w", district, concurrent.ErrOvertaken)
 }
 
 // reconcileWithLast corrects the cause of a new epoch, and what it says has survived, in the light of the district's
