@@ -1,29 +1,29 @@
-# The long runs, for each night and before a release. test.sh reads this file, and lends it its functions.
-# A run that could test nothing fails.
+# The long test runs, which are meant for every night and before a release. test.sh sources this file, so the runs can
+# use its functions. A run fails if it could not test anything.
 #
-#   ./test.sh race     the most concurrent tests under -race; with MOTCUA_RACE=all, all packages with goroutines
-#   ./test.sh crash    200 kill -9 rounds on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
-#   ./test.sh sim      an hour of the simulation of all features together, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
-#   ./test.sh cities   ten simulated cities of each kind instead of one, and the audit of ten honest ones (MOTCUA_SIMULATE_SEEDS)
-#   ./test.sh stories  the score of the detection of buck-passing on invented stories, which the README quotes
-#   ./test.sh province from an empty folder to a rollout in 130 wards, in a browser, instead of in 5
-#   ./test.sh nodes    an hour of many nodes on one database while everything fails, instead of one round of faults (MOTCUA_NODES_TIME), and planted bugs
-#   ./test.sh scripts  every script of the command line on PostgreSQL too, instead of eight
-#   ./test.sh citus    a coordinator and two workers where Citus is installed, or MOTCUA_TEST_CITUS_DSN
-#   ./test.sh failover the guide for a province on five containers, with a failover, a switchover and a restore; needs root or sudo
-#   ./test.sh bucket   papers in a bucket, on SeaweedFS: weed on the PATH, or installed with micromamba
-#   ./test.sh seals    10,000 rewrites of sealed history instead of 100 (MOTCUA_REWRITES), each attack on PostgreSQL too, and 10,000 changed cells (MOTCUA_CELLS)
-#   ./test.sh samples  the tests of real annexes, catalogues and event logs, which are not in the repository; name their folder in MOTCUA_SHARED
-#   ./test.sh alerts   the rules for Prometheus under promtool, also on a PostgreSQL that cannot write
-#   ./test.sh otel     the example for OpenTelemetry, which is a module of its own
-#   ./test.sh release  apidiff against the changelog, and a release for this machine, with its archive, package and image; as root, also the package's installation
-#   ./test.sh install  go install of the checkout as a release, from a module proxy in a folder
-#   ./test.sh fuzz     100 new random cases of each property instead of 40 fixed ones (RAPID_CHECKS), 300 new walks instead of 20, and every fuzz target for 30 s (FUZZTIME=5m for longer)
-#   ./test.sh bench    every benchmark, with its ceiling beside it
+#   ./test.sh race        the most concurrent tests under -race; with MOTCUA_RACE=all, every package that uses concurrency
+#   ./test.sh crash       200 rounds of kill -9 on each store instead of 5 (MOTCUA_CRASH_ROUNDS)
+#   ./test.sh sim         the simulation of all features together for an hour, with new seeds instead of six fixed ones (MOTCUA_SIM_TIME)
+#   ./test.sh cities      ten simulated cities of each kind instead of one, and audits of ten cities without misconduct (MOTCUA_SIMULATE_SEEDS)
+#   ./test.sh stories     measures how well buck-passing is detected in invented cases; the README quotes the score
+#   ./test.sh province    a browser test from an empty folder to a rollout, with 130 wards instead of 5
+#   ./test.sh nodes       many nodes on one database, with an hour of injected faults instead of one round (MOTCUA_NODES_TIME); also checks that planted bugs are found
+#   ./test.sh scripts     every command-line test script on PostgreSQL too, instead of eight
+#   ./test.sh citus       the Citus tests, on a coordinator and two workers; needs Citus installed, or a cluster in MOTCUA_TEST_CITUS_DSN
+#   ./test.sh failover    the commands of the province guide on five containers, with a failover, a switchover and a restore; needs root or sudo
+#   ./test.sh bucket      attachments in an S3 bucket, on SeaweedFS; needs weed on the PATH, or micromamba to install it
+#   ./test.sh checkpoints the audit against tampering: 10,000 rewritten histories instead of 100 (MOTCUA_REWRITES), every attack on PostgreSQL too, and 10,000 changed database cells (MOTCUA_CELLS)
+#   ./test.sh samples     the tests of real annexes, catalogues and event logs, which are not in the repository; name their folder in MOTCUA_SHARED
+#   ./test.sh alerts      the Prometheus alerting rules under promtool, and against a PostgreSQL server that cannot write
+#   ./test.sh otel        the OpenTelemetry example, which is a separate module
+#   ./test.sh release     checks the changelog with apidiff, then builds and tests the archive, package and image for this machine; as root, also installs the package
+#   ./test.sh install     "go install" of this checkout as a release, through a local module proxy
+#   ./test.sh fuzz        100 new random inputs for each property test instead of 40 fixed ones (RAPID_CHECKS), 300 new random case histories instead of 20, and every fuzz target for 30 s (FUZZTIME)
+#   ./test.sh bench       every Go benchmark, and the cost of a case from opening to end (motcua-lab bench --life 8)
 
 export GOTESTSUM_FORMAT=${GOTESTSUM_FORMAT:-standard-verbose} # long runs log their progress and their figures
 
-# concurrent prints the packages of the engine and its stores that start goroutines or share memory.
+# concurrent prints the packages under engine and adapters that start goroutines or use package sync or atomic.
 concurrent() {
   git grep --untracked -lE '\bgo func|\bsync\.|\batomic\.' -- 'engine/*.go' 'adapters/*.go' ':!*_test.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|'
 }
@@ -58,7 +58,7 @@ sim() {
   export MOTCUA_SIM_TIME=${MOTCUA_SIM_TIME:-1h}
   say "the simulation, $MOTCUA_SIM_TIME"
   run_tests -timeout 0 -skip '^TestProvince$' ./cmd/internal/sim
-  MOTCUA_SIM_TIME=2m run_tests -timeout 0 -run '^TestProvince$' ./cmd/internal/sim # its runs are far shorter
+  MOTCUA_SIM_TIME=2m run_tests -timeout 0 -run '^TestProvince$' ./cmd/internal/sim # each of its runs is far shorter
 }
 
 cities() {
@@ -110,7 +110,7 @@ citus() {
   [ -n "${MOTCUA_TEST_CITUS_DSN:-}" ] || sql_sum >"$ran_on_citus"
 }
 
-# failover installs the tools for containers here. Patroni, etcd and pgBackRest are installed inside the containers.
+# failover installs only the container tools on this machine. Patroni, etcd and pgBackRest go inside the containers.
 failover() {
   local tool as=()
   [ "$(id -u)" = 0 ] || as=(sudo)
@@ -143,15 +143,15 @@ samples() {
   MOTCUA_SHARED=$(realpath "$MOTCUA_SHARED") # each test runs in the folder of its package
   install_browser
   say "the real documents in $MOTCUA_SHARED"
-  # Each package has a run of its own, so that the run fails if the tests in a browser skip themselves.
+  # Test each package separately. Otherwise, skipped browser tests would be hidden by the tests that pass elsewhere.
   for package in $(git grep --untracked -l '^func TestSample' -- '*_test.go' | xargs -n 1 dirname | sort -u); do
     MOTCUA_EVERY_HOUR=1 MOTCUA_TEST_PROVINCE=1 run_tests -run '^TestSample' "./$package"
   done
 }
 
-seals() {
+checkpoints() {
   export MOTCUA_REWRITES=${MOTCUA_REWRITES:-10000}
-  say "$MOTCUA_REWRITES rewrites of sealed history"
+  say "$MOTCUA_REWRITES rewrites of checkpointed history"
   install_postgres
   run_tests -timeout 60m -run 'Rewrites|EachAttack' ./engine/internal/replay
   export MOTCUA_CELLS=${MOTCUA_CELLS:-10000}
@@ -172,11 +172,11 @@ alerts() {
   MOTCUA_TEST_ALERTS=1 run_tests -parallel 4 -run '^TestStall' ./cmd/internal/server
 }
 
-# release builds a release in .cache, and starts the program of its archive, package and image.
+# release builds a release in .cache, and checks that the program runs from the archive, the package and the image.
 release() {
   local out=$cache/release program newer
   say "release"
-  GOFLAGS=$user_flags # build as a release is built
+  GOFLAGS=$user_flags # drop the build tag that test.sh adds
   rm -rf "$out"
   MOTCUA_PLATFORMS=linux/$(go env GOARCH) cmd/motcua/release/build.sh v0.0.0-test "$out"
   tar -xf "$out"/*.tar.gz -C "$out" --strip-components 1
@@ -210,7 +210,7 @@ go_install() {
   MOTCUA_TEST_INSTALL=1 run_tests -run GoInstall ./cmd/motcua
 }
 
-# fuzz goes on after a target fails, and lists the failures at the end.
+# fuzz continues after a failure, and lists all failures at the end.
 fuzz() {
   local file dir target packages failed=
   install_postgres

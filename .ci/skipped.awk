@@ -1,6 +1,6 @@
-# Follows event.awk, and lists the skipped tests under their reasons.
+# Lists the skipped tests, grouped by reason. Load event.awk first.
 
-# The last line that a test logs before it is skipped gives the reason. Only testscript logs more after that.
+# The reason is the last line that the test logged. Ignore the WORK= line, which testscript logs after the reason.
 field("Action") == "output" && !/WORK=/ {
   line = field("Output")
   sub(/\\n$/, "", line)

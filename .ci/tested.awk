@@ -1,4 +1,4 @@
-# Follows event.awk, and exits with status 1 unless some test has passed.
+# Exits with status 1 unless at least one test has passed. Load event.awk first.
 # A test with subtests does not count, because Go lets it pass even if all of them are skipped.
 
 field("Action") == "run" {

@@ -1,5 +1,5 @@
-# The runs of .ci/long.sh that take too long for every change. Each has a job of its own, so that one failure hides no other.
-# samples is missing because the runners lack the real documents, and bench because their speed varies.
+# The runs in .ci/long.sh that are too slow for every change. Each run is a separate job, so one failure cannot hide another.
+# Two runs are left out: "samples" needs documents that the runners lack, and "bench" needs a machine of constant speed.
 name: long
 
 on:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        word: [sim, fuzz, crash, nodes, race, cities, seals, scripts, province, bucket, otel, failover, citus]
+        word: [sim, fuzz, crash, nodes, race, cities, checkpoints, scripts, province, bucket, otel, failover, citus]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:

@@ -1,9 +1,9 @@
-# Civil servants' calendar of Viet Nam. Sources: Labour Code 2019 art. 111, 112; Decision 188/1999/QĐ-TTg
-# (Saturday and Sunday off); the yearly notices named under basis. A date that falls on a weekend is listed for
-# its name; «Nghỉ bù» is the compensation of art. 111(3). The years under provisional are proposed by the lunar
-# rules at UTC+7 and not decided: Tết two days before and three from lunar 1/1, one and four when it is a
-# Tuesday; the day beside 2 September that lengthens the weekend; no swaps.
-# This version has the swap of 23 and 28 November 2026, proposed in September 2026; vietnam has not.
+# The working calendar of Viet Nam's civil service. Sources: Labour Code 2019 art. 111, 112; Decision 188/1999/QĐ-TTg
+# (Saturday and Sunday off); the yearly notices named under basis. A holiday on a weekend is listed so that its name is
+# shown. «Nghỉ bù» is a day off in lieu, under art. 111(3). The years under provisional are estimates from the lunar calendar
+# at UTC+7. In them, Tết lasts five days and starts two days before the lunar new year, or one day before if the new year
+# is a Tuesday. The extra day next to 2 September is chosen to lengthen the weekend, and no working days are swapped.
+# Unlike the calendar vietnam, this calendar includes the swap of 23 and 28 November 2026, proposed in September 2026.
 language: 1
 calendar: vietnam-2026-swap
 edition: "2026-09"

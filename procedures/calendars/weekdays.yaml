@@ -1,4 +1,4 @@
-# Monday to Friday, every week, for foreign logs and for tests: no holidays.
+# Monday to Friday, with no holidays. Use this calendar for tests, and for event logs from other systems.
 language: 1
 calendar: weekdays
 edition: "1"

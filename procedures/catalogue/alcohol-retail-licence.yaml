@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Licence to sell alcohol by retail. Missing papers are to be asked for within three working days of the receipt;
-# whoever asks later is shown as late (indicator improper-supplement).
+# Licence to sell alcohol by retail. The office must ask for missing documents within three working days of receiving
+# the application. The indicator improper-supplement reports a later request.
 language: 1
 procedure: alcohol-retail-licence
 version: 4

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Certified copy: within the day, and never by the person who compared it.
+# Certified copy, due the same day. The officer who compared the copy with the original may not sign it.
 language: 1
 procedure: certified-copy
 version: 2

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Certified signature: the person signs before the officer, and has the paper back within the day.
+# Certified signature. The applicant signs in front of an officer, and gets the document back the same day.
 language: 1
 procedure: certified-signature
 version: 2
@@ -24,7 +24,7 @@ data:
 follows: one-stop-3
 within: same day cut-off 15:00
 steps:
-  # It is refused if the person is not clear-minded or has no valid identity paper, or if the paper is a contract or breaks the law (Điều 25).
+  # The officer refuses if the applicant is not of sound mind or has no valid ID, or if the document is a contract or unlawful (Điều 25).
   witness:
     owner: one_stop
     title: Chứng kiến và trình ký | Witness and submit

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Denunciation. Who denounces stands in personal fields alone, which no guard, list or report reads.
-# If who is denounced has one of the roles, reception excludes them as soon as the case is opened.
-# A withdrawal ends nothing by itself: the chairman decides whether signs of wrongdoing remain.
+# Denunciation. The denouncer is named only in personal fields, which no guard, list or report reads.
+# If the accused has a role in this procedure, reception must exclude them from the case as soon as it is opened.
+# A withdrawal does not end the case. The chairman decides whether signs of wrongdoing remain.
 language: 1
 procedure: denunciation
 version: 1
@@ -56,7 +56,7 @@ states:
     within: 2 working days
     transitions:
       propose: {title: Đề xuất thụ lý | Propose acceptance, to: decide_acceptance}
-      # Within five working days, and the denouncer is told (Điều 24 khoản 2).
+      # The office must pass the denunciation on within five working days, and notify the denouncer (Điều 24 khoản 2).
       not_competent: {title: Chuyển cơ quan có thẩm quyền | Pass to who is competent, needs: [reason], issues: notice, to: transferred}
   decide_acceptance:
     national_status: 4
@@ -73,7 +73,7 @@ states:
     within: 22 days
     transitions:
       report: {title: Báo cáo kết quả xác minh | Report, needs: [report], to: conclude}
-      # Once for a complex matter, twice for a very complex one.
+      # The time limit may be extended once for a complex case, and twice for a very complex case.
       extend: {title: Gia hạn vụ việc phức tạp | Extend a complex matter, by: decider, when: "!clocks.resolution.overdue", needs: [reason], at_most: 2, extends: {resolution: 30 days, visit: 30 days}, issues: notice}
       withdrawn_by_denouncer: {title: Người tố cáo rút đơn | The denouncer withdraws, by: [reception, inspector], needs: [reason], at_most: 1, to: withdrawal}
   withdrawal:

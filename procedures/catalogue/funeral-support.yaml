@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Whoever buries a person on social support is paid the costs. In a death bundle its desk has received the dossier.
+# Pays the funeral costs of a person who was on social support. The case can also be opened as a part of death-bundle.
 language: 1
 procedure: funeral-support
 version: 3
@@ -33,7 +33,7 @@ data:
     help: "Ghi đầy đủ, có dấu, đúng như trên thẻ căn cước. | In full and with accents, as on the identity card."}
   deceased_number: {type: personal_number, personal: true, title: Số định danh của người chết | Personal number of the deceased,
     help: "12 chữ số trên thẻ căn cước của người đã mất. | The 12 digits on the identity card of the person who has died."}
-  bundled: {type: boolean, by: parent, title: Thuộc nhóm liên thông khai tử | In a death bundle} # given by earlier versions of the bundle
+  bundled: {type: boolean, by: parent, title: Thuộc nhóm liên thông khai tử | In a death bundle} # set by earlier versions of the bundle
 follows: one-stop-3
 online: true
 within: 3 ngày làm việc

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Permit for a single house. Other bodies are asked while the site is visited; their silence is agreement.
-# Their 12 days do not fit into the 7 working days, and no text stops the clock meanwhile: lint warns (C35), as it should.
+# Permit for a single house. Other bodies are asked for opinions while the site is visited, and their silence counts as agreement.
+# Their 12 days exceed the permit's 7 working days, and no law pauses the timer meanwhile. Warning C35 is therefore expected.
 language: 1
 procedure: house-construction-permit
 version: 5

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# The end of a household business. Its taxes come first: the tax office is asked, not the owner.
+# Closing a household business. Its taxes must be paid first. The office checks that with the tax office, not with the owner.
 language: 1
 procedure: household-business-closing
 version: 4

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Household business: a corrected dossier is counted again from the beginning, as a new run of the same clock.
+# Registration of a household business. When the applicant supplies a corrected dossier, the timer restarts from zero.
 language: 1
 procedure: household-business
 version: 4

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Change of land-use purpose: decided first, paid for next, and two results in the end, the decision and the certificate.
+# Change of land-use purpose. The applicant pays after the decision is made, and gets two results: the decision and the certificate.
 language: 1
 procedure: land-use-change
 version: 4
@@ -72,7 +72,7 @@ states:
     duty: "Kiểm tra, tiếp nhận hoặc yêu cầu bổ sung | Check it, receive it or ask for what is missing"
     within: 8 working hours
     transitions:
-      # Only the desk gives remote_area. It must do so before the receipt, which after a request comes with supplied.
+      # Only the desk sets remote_area, and it must do so before the receipt. "supplied" also issues a receipt, so the request takes the field too.
       accept: {title: Tiếp nhận | Accept, needs: ["remote_area?"], issues: receipt, to: check}
       request_supplement: {title: Yêu cầu bổ sung (một lần) | Ask for what is missing (once), needs: [reason, lacks, "remote_area?"], at_most: 1, issues: supplement_request, to: supplement}
       decline: {title: Không tiếp nhận | Decline, needs: [reason], issues: refusal, to: declined}
@@ -122,7 +122,7 @@ states:
     waits_for: applicant
     within: Người sử dụng đất nộp khi nào thì tính tiếp khi đó | The office goes on when it is paid
     transitions:
-      # The money goes to the Treasury. The applicant only hands in its receipt, which the next step must check.
+      # The applicant pays the Treasury, and only hands in the proof of payment here. The next step must check that proof.
       paid: {title: Nộp chứng từ nộp tiền | Hand in the proof of payment, by: [applicant, one_stop], needs: [payment_proof], to: update}
   update:
     national_status: 4

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Worship allowance for a martyr: five working days of the commune, then twelve of the province, and one date for the citizen.
+# Worship allowance for a martyr. The commune has five working days, then the province has twelve. The applicant gets one due date.
 language: 1
 procedure: martyr-worship-allowance
 version: 3

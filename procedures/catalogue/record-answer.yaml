@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# The part of an interlinked case that the police or the social insurance decide in their own systems. The ward cannot see
-# their inner steps, so its desk only records the answer. The parent says which part it is.
+# A part of a bundle, such as birth-bundle, that the police or the social insurance agency decides in its own system. The ward
+# cannot see the agency's steps, so its desk only records the answer. The parent case says which part this is.
 language: 1
 procedure: record-answer
 version: 2

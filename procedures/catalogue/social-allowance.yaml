@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# Monthly social allowance: the proposal is posted for two working days, and an objection gives seven more to look into it.
+# Monthly social allowance. The proposal is posted in public for two working days. An objection gives the office seven more to investigate.
 language: 1
 procedure: social-allowance
 version: 2

@@ -1,4 +1,4 @@
-# A sample district: a ward in the centre of Ha Noi, with a division for each field. Names and people are invented.
+# A sample district: a ward in the centre of Ha Noi, with a division for each sector. Names and people are invented.
 language: 1
 district: phuong-hoan-kiem
 title: Phường Hoàn Kiếm | Hoan Kiem ward
@@ -21,7 +21,7 @@ units:
       cuong: {name: Lê Mạnh Cường, login: cuong, roles: [signer]}
   trung-tam:
     title: Trung tâm Phục vụ hành chính công | Public administration service centre
-    phone: 0900 000 100 # with the address, what the citizen's look-up shows
+    phone: 0900 000 100 # the public look-up page shows the phone number and the address
     address: 12 phố Chợ
     parent: ubnd
     level: commune

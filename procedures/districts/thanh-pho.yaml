@@ -1,5 +1,5 @@
-# A sample district without cases: the city's own offices, which publish for all sample wards and audit them. They have a file of
-# their own, so that no ward appoints its own inspector. Names and people are invented.
+# A sample district without cases: the city's own offices, which publish procedures for all the sample wards and audit them.
+# These offices have a separate file, so that no ward appoints its own inspector. Names and people are invented.
 language: 1
 district: thanh-pho
 title: Các cơ quan thành phố | City offices

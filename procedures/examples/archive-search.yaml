@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../procedure.schema.json
-# A search of an archive, for a fee that is paid before the copies are made. It is the example of a payment: the
-# applicant is asked for the money, and only the bank's program or the cashier can say that it has come.
+# An example of a payment: a search of an archive, with a fee that must be paid before the copies are made.
+# The applicant is asked to pay, but only the bank's program or the cashier can confirm that the money has arrived.
 language: 1
 procedure: archive-search
 version: 1
@@ -28,7 +28,7 @@ timers:
     warn_at: 1 working day before
 open: {title: Đề nghị tra cứu | Ask for a search, by: [applicant, archivist], needs: [subject], issues: receipt, to: search}
 everywhere:
-  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, archivist], except: [copy], to: withdrawn} # not once the fee is paid
+  withdraw: {title: Rút yêu cầu | Withdraw, by: [applicant, archivist], except: [copy], to: withdrawn} # not allowed after the fee is paid
 states:
   search:
     owner: archivist

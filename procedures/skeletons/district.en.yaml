@@ -1,11 +1,11 @@
 # A district to start from. Edit the names, units and people, then load it with
 #   motcua district load NAME.yaml
-# It is for Viet Nam. For another country, begin with «motcua calendar new local --zone Europe/Paris», or give --calendar england.
-# Texts are «Vietnamese | English», or one for both; quote a text that has a comma, colon or bracket.
+# This file is for Viet Nam. For another country, first run «motcua calendar new local --zone Europe/Paris», or pass --calendar england.
+# Write a text as «Vietnamese | English», or once for both languages. Quote a text that has a comma, colon or bracket.
 language: 1                  # version of the file format
-district: NAME               # its id, which never changes
+district: NAME               # the district's id, which never changes
 title: Phường Mẫu | Sample ward
-calendar: CALENDAR           # a built-in one (vietnam, weekdays), or a calendar file in the same folder
+calendar: CALENDAR           # a built-in calendar (vietnam, weekdays), or a calendar file in the same folder
 # sessions:                  # Saturday hours are counter hours: applicants see them, but they do not count towards time limits
 #   - {days: sat, hours: ["08:00-12:00"]}
 # closures:                  # days on which only this district is closed
@@ -38,10 +38,10 @@ units:                       # offices, their heads, and their officers with the
       hanh: {name: Đỗ Thị Hạnh, roles: [OFFICE]}
       ich: {name: Vũ Văn Ích, roles: [OFFICE, administrator]}   # an administrator maintains this file and grants access; an auditor has read-only access to everything
 
-# leave:                     # who is away; a substitute may be left out
+# leave:                     # officers who are away; the substitute is optional
 #   - {officer: diep, from: "2026-12-24", to: "2026-12-31", substitute: em}
 
-roles:                       # a role of the procedures → the unit that has it
+roles:                       # for each role in the procedures, the units that do its work
 ROLES
-procedures:                  # the procedures run here; motcua catalogue adopt changes their versions
+procedures:                  # the procedures that this district runs; change their versions with motcua catalogue adopt
 PROCEDURES

@@ -2,9 +2,9 @@
 #   motcua district load NAME.yaml
 # Quote a text that has a comma, colon or bracket.
 language: 1                  # version of the file format
-district: NAME               # its id, which never changes
+district: NAME               # the district's id, which never changes
 title: Sample council
-calendar: CALENDAR           # a built-in one, or a calendar file in the same folder
+calendar: CALENDAR           # a built-in calendar, or a calendar file in the same folder
 # sessions:                  # Saturday hours are counter hours: applicants see them, but they do not count towards time limits
 #   - {days: sat, hours: ["09:00-12:00"]}
 # closures:                  # days on which only this district is closed
@@ -32,10 +32,10 @@ units:                       # offices, their heads, and their officers with the
       eve: {name: Eve Ellis, roles: [OFFICE]}
       fred: {name: Fred Foster, roles: [OFFICE, administrator]}   # an administrator maintains this file and grants access; an auditor has read-only access to everything
 
-# leave:                     # who is away; a substitute may be left out
+# leave:                     # officers who are away; the substitute is optional
 #   - {officer: cara, from: "2026-12-24", to: "2026-12-31", substitute: dan}
 
-roles:                       # a role of the procedures → the unit that has it
+roles:                       # for each role in the procedures, the units that do its work
 ROLES
-procedures:                  # the procedures run here; motcua catalogue adopt changes their versions
+procedures:                  # the procedures that this district runs; change their versions with motcua catalogue adopt
 PROCEDURES

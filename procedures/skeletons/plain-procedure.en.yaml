@@ -4,7 +4,7 @@
 # «motcua help language» explains every key, and «motcua procedure schema» prints a schema for editors.
 language: 1
 procedure: NAME
-version: 1                   # raise it when the meaning changes
+version: 1                   # raise it when the rules change
 title: Name of the procedure
 legal:
   basis: ["The Act, section …"]
@@ -12,24 +12,24 @@ legal:
 
 roles: {desk: Reception, officer: Case officer, signer: Manager}
 
-documents:                   # papers
+documents:                   # the documents that a case can have
   application: {title: Application, help: Sign it before you scan it., accept: [pdf, jpeg, png], max_size: 20 MB}
   decision: Decision letter
 
-data:                        # fields of the case; personal: the journal does not keep the value
+data:                        # the fields of a case; the value of a personal field is kept out of the journal
   applicant_name: {type: string, personal: true, max: 100, title: Name of the applicant, help: As in your passport.}
-  fee: {type: decimal, min: 0, by: office, title: Fee paid}   # by: office keeps it out of the applicant's form; money takes only whole amounts
-  # postcode: {type: string, pattern: '[A-Z0-9 ]{5,8}', title: Postcode, help: In capitals.}   # a pattern needs help
+  fee: {type: decimal, min: 0, by: office, title: Fee paid}   # «by: office» hides the field from the applicant's form; type money would allow only whole amounts
+  # postcode: {type: string, pattern: '[A-Z0-9 ]{5,8}', title: Postcode, help: In capitals.}   # a field with a pattern must have a help text
 
-timers:                      # limits of the whole case
+timers:                      # time limits for the whole case
   statutory: {title: Time for a decision, basis: ["The Act, section …"], within: 28 days, starts: [assess], warn_at: [7 days before]}
 
 open: {title: Apply, by: [applicant, desk], needs: [applicant_name, application, "fee?"], issues: receipt, to: assess}
 
-everywhere:                  # moves of every state
+everywhere:                  # transitions that every state offers
   withdraw: {title: Withdraw, by: [applicant], to: withdrawn}
 
-states:                      # who holds the case, what they must do, and by when
+states:                      # each state says who must act, what they must do, and by when
   assess:
     owner: officer
     duty: Assess the application
@@ -40,7 +40,7 @@ states:                      # who holds the case, what they must do, and by whe
     owner: signer
     duty: Grant or refuse
     within: 3 working days
-    transitions:                   # the applicant gets the papers of a move that issues something, and the reason of a refusal
+    transitions:                   # if a transition issues something, the applicant sees its documents; a refusal also shows its reason
       grant: {title: Grant, needs: [decision], issues: result, to: granted}
       refuse: {title: Refuse, needs: [reason], issues: refusal, to: refused}
   granted: {title: Granted, outcome: done}

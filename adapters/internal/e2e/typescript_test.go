@@ -35,8 +35,8 @@ const plantedTypeErrors = `
 export function planted(c: components["schemas"]["CaseDetail"]) {
   // @ts-expect-error: no such outcome
   c.outcome === "granted";
-  // @ts-expect-error: an ended case has no holder
-  c.holder.unit;
+  // @ts-expect-error: an ended case has no assignee
+  c.assignee.unit;
   // @ts-expect-error: the event is missing
   connect("").POST("/cases/{case}/commands", { params: asRead(c), body: {} });
 }

@@ -1,4 +1,4 @@
-// Progressive enhancements. Every page also works without this script.
+// Progressive enhancements. Every page also works without this script, and the comments say how.
 
 // Copy button. Without it, one click selects the message.
 for (const button of document.querySelectorAll("[data-copy]")) {
@@ -16,7 +16,7 @@ document.addEventListener("keydown", (e) => {
   const rows = [...document.querySelectorAll(".work li[id]")];
   const row = document.activeElement.closest(".work li[id]"), at = rows.indexOf(row);
   const startsSearch = e.target === document.body && document.querySelector("main.desk") && /^[\p{L}\d]$/u.test(e.key);
-  if (startsSearch) return document.querySelector("[type=search]").focus(); // which then receives the character
+  if (startsSearch) return document.querySelector("[type=search]").focus(); // the field then receives the character
   const keys = {
     ArrowDown: () => rows[Math.min(at + 1, rows.length - 1)]?.focus(),
     ArrowUp: () => rows[Math.max(at - 1, 0)]?.focus(),
@@ -35,14 +35,15 @@ for (const button of document.querySelectorAll("[data-print]")) {
   button.hidden = false;
   button.addEventListener("click", () => print());
   button.focus();
-  // A slip at the counter prints itself, unless the user has come back to it. Enter then calls the next person.
+  // Print a slip at the counter at once, unless the user reloaded the page or went back to it. Enter then starts the next case.
   if (button.dataset.print === "now" && performance.getEntriesByType("navigation")[0]?.type === "navigate") {
     document.querySelector("[data-next]")?.focus();
     addEventListener("load", () => print());
   }
 }
 
-// The bar under the work list offers what all selected cases allow. Without this, the confirmation page does.
+// The bar under the work list shows the actions that all selected cases allow. Without the script, the confirmation
+// page shows them.
 const caseBoxes = () => [...document.querySelectorAll(".work [data-offers]")];
 const updateBar = () => {
   const bar = document.querySelector("[data-bar]");
@@ -57,7 +58,7 @@ const updateBar = () => {
 
   for (const button of bar.querySelectorAll("[data-offer]")) {
     button.hidden = !isCommon(button.value);
-    const title = [...new Set(offers.map((offer) => offer[button.value]))].join(" / "); // each procedure has its own
+    const title = [...new Set(offers.map((offer) => offer[button.value]))].join(" / "); // titles differ between procedures
     if (title) button.textContent = `${title} (${offers.length})`;
   }
   const assign = bar.querySelector("[data-assign]");
@@ -84,8 +85,8 @@ addEventListener("click", (e) => {
 });
 addEventListener("pageshow", () => caseBoxes().some((box) => box.checked) && updateBar());
 
-// The desk and the inbox of the counter update themselves. Without this, the user reloads the page. Nothing changes
-// while a form is open in the list, a case is selected, or the user may be about to press one of its buttons.
+// Refresh the work list and the counter's inbox automatically. Without the script, the user reloads the page. The list
+// is not refreshed while a form is open in it, a case is selected, or the user may be about to press one of its buttons.
 const desk = document.querySelector("[data-since]");
 if (desk) {
   let activeAt = 0, hasTyped = false;
@@ -97,7 +98,8 @@ if (desk) {
     const home = desk.querySelector(".tabs [aria-current]") ?? document.querySelector(".top nav [aria-current]");
     return desk.dataset.address ?? (hasForm() || location.pathname !== home.pathname ? home.href : location.href);
   };
-  // turned is the part in which the user has asked for another page.
+  // update fetches the list and replaces the parts that have changed. If the user has clicked a pagination link, the
+  // "turned" parameter is the part that contains the link. That part is replaced even while the user is busy.
   const update = async (turned) => {
     const address = currentAddress();
     const response = await fetch(address, { headers: { "Motcua-Unattended": desk.dataset.since } }).catch(() => {});
@@ -113,7 +115,7 @@ if (desk) {
     const focused = document.activeElement, place = focused.closest("[id][tabindex]")?.id;
     fresh.forEach((part, i) => {
       if (!old[i]) return desk.append(part);
-      // A field that the user is filling in moves into its new row. If there is none, its part stays as it is.
+      // Move each field that the user is editing into its new row. If that row is gone, keep the old part unchanged.
       const fields = [...old[i].querySelectorAll(".row-action :is([data-typed], input:focus)")];
       const twinOf = (field) => part.querySelector(`[id="${field.closest("li").id}"] [name="${field.name}"]`);
       if (old[i].isEqualNode(part) || (old[i] !== turned && !fields.every(twinOf))) return;
@@ -127,7 +129,7 @@ if (desk) {
   setInterval(update, 20000);
   document.addEventListener("visibilitychange", () => document.hidden || update());
 
-  // The pages of the inbox change in place, so that a half-filled form stays. Without this, they are links.
+  // Paginate the inbox without loading a new page, so that a half-filled form is kept. Without the script, these are plain links.
   desk.addEventListener("click", (e) => {
     if (!e.target.matches(".queue [rel]") || e.ctrlKey || e.metaKey || e.shiftKey) return;
     e.preventDefault();
@@ -166,19 +168,19 @@ const refresh = async (address, request) => {
   return page;
 };
 
-// After a search at the counter, typing begins the next one.
+// After a search at the counter, select the query, so that typing replaces it.
 document.querySelector(".counter-search [autofocus]")?.select();
 
-// The due date at the counter follows the form. Without this, a button updates it.
+// Update the due date at the counter whenever the form changes. Without the script, a button updates it.
 const opening = document.querySelector("form.opening");
 opening?.addEventListener("change", async () => {
   const body = new URLSearchParams([...new FormData(opening)].filter(([, value]) => !(value instanceof File)));
   body.set("reload", "1");
   const updated = refresh(opening.action, { method: "POST", body }), request = pending;
-  if (!(await updated) && request === pending) document.getElementById("due").replaceChildren(); // it may be wrong now
+  if (!(await updated) && request === pending) document.getElementById("due").replaceChildren(); // the old date may be wrong now
 });
 
-// One click ticks all the required documents. Without this, each takes its own.
+// One click ticks all the required documents. Without the script, the clerk ticks them one by one.
 const tickAll = opening?.querySelector("[data-tick]");
 if (tickAll) {
   const boxes = opening.querySelectorAll('[data-required] [name^="paper."]');
@@ -186,9 +188,9 @@ if (tickAll) {
   tickAll.addEventListener("click", () => boxes.forEach((box) => box.checked || box.click()));
 }
 
-// What the clerk has typed follows them to another procedure, also by way of a search or of the list of procedures.
-// Without this, the new form is empty. Documents are left behind, because each procedure asks for its own. The answers
-// are personal data, so the next page takes them out of the storage, whichever page it is.
+// Keep the clerk's answers when they switch to another procedure, even through a search or the list of procedures.
+// Without the script, the new form is empty. Documents are not kept, because each procedure asks for different ones.
+// The answers are personal data, so the next page always deletes them from the session storage.
 const counter = document.querySelector("main.counter");
 const takeAnswers = () => {
   const stored = sessionStorage.answers;
@@ -198,7 +200,7 @@ const takeAnswers = () => {
 if (location.protocol.startsWith("http")) { // a page that was saved as a file may have no storage
   const answers = takeAnswers();
   const inputs = [...(opening?.querySelectorAll(".card-foot.answers :is([type=text], [type=date], [type=radio], textarea)") ?? [])];
-  const keyOf = (input) => (input.name === opening.dataset.applicant ? "applicant" : input.name); // its name varies
+  const keyOf = (input) => (input.name === opening.dataset.applicant ? "applicant" : input.name); // each procedure names this field differently
 
   const answered = inputs.filter((input) => answers[keyOf(input)]);
   for (const input of answered) {
@@ -214,7 +216,7 @@ if (location.protocol.startsWith("http")) { // a page that was saved as a file m
   counter?.addEventListener("click", (e) => e.target.closest("[data-switch]") && passOn());
   counter?.querySelector(".counter-search").addEventListener("submit", passOn);
 
-  // The amount in a row follows the clerk into the full form of the same case.
+  // Copy a fee that was typed in a row into the full form of the same case.
   const fee = "[name='number.fee_paid']", fullFee = document.querySelector(`form.do ${fee}`);
   if (fullFee) fullFee.value = answers[fullFee.form.action] || fullFee.value;
   addEventListener("click", (e) => {
@@ -223,8 +225,8 @@ if (location.protocol.startsWith("http")) { // a page that was saved as a file m
   });
 }
 
-// The inbox never discards what the clerk has entered elsewhere at the counter: its buttons then act in place, and its
-// links warn before they leave. So do those of the notice. Without this, both load a new page.
+// Protect what the clerk has typed elsewhere at the counter. While there is such input, the buttons in the inbox and in
+// the notice submit in the background, and the links warn before leaving. Without the script, both load a new page.
 const endangersInput = (control) => {
   const source = control?.closest(".queue li, .notice");
   if (!source) return false;
@@ -239,7 +241,7 @@ counter?.addEventListener("submit", async (e) => {
   const body = new URLSearchParams(new FormData(form));
   const html = await fetch(form.action, { method: "POST", body }).then((response) => response.text()).catch(() => "");
   const page = new DOMParser().parseFromString(html, "text/html"), notice = page.querySelector(".counter > .notice");
-  if (!notice) { // only a whole page can say what went wrong, and a move that is sent twice is made once
+  if (!notice) { // submit again to show the error on a full page; that is safe, because commands are idempotent
     dirty = true;
     setTimeout(() => enable(form, true));
     return form.submit();
@@ -256,14 +258,14 @@ counter?.addEventListener("submit", async (e) => {
   notice.focus();
 });
 
-// The link that attaches files shows their names. Without this, the browser's own control does.
+// Show the names of the chosen files in the link that attaches them. Without the script, the browser's own control does.
 for (const label of document.querySelectorAll(".attach")) {
   const words = label.querySelector("span"), prompt = words.textContent;
   label.classList.add("scripted");
   label.addEventListener("change", (e) => (words.textContent = [...e.target.files].map((f) => f.name).join(", ") || prompt));
 }
 
-// Lint while the user types, and move the cursor to a fault on a click. Without this, a
+// Lint while the user types, and move the cursor to a diagnostic when it is clicked. Without the script, a
 // button runs the linter, and the line numbers show the place.
 let lintTimer;
 draft?.addEventListener("input", (e) => {
@@ -286,8 +288,8 @@ document.querySelector("#diagnostics")?.addEventListener("click", (e) => {
   file.setSelectionRange(at, at + file.value.slice(at).match(/^[^\s:]*/)[0].length);
 });
 
-// Disable the buttons of a submitted form, so that it is sent only once. They stay enabled if the answer will not
-// replace the page: it opens in another tab, or is a download, which the button announces with data-stays.
+// Disable the buttons of a submitted form, so that it is sent only once. Leave them enabled if the response will not
+// replace the page: it opens in another tab, or it is a download. A download button has the attribute data-stays.
 const enable = (form, enabled) => [...form.elements].forEach((e) => e.matches("button") && (e.disabled = !enabled));
 addEventListener("submit", (e) => {
   noteSubmit(e.target);
@@ -308,7 +310,7 @@ document.addEventListener("keydown", (e) => {
   menu.querySelector("summary").focus();
 });
 
-// A list of many districts is searched by name, without accents. Without this, the browser's own search does it.
+// Filter a long list of districts by name, ignoring accents. Without the script, the user searches with the browser.
 for (const picker of document.querySelectorAll(".district-picker")) {
   const fold = (text) => text.toLowerCase().normalize("NFD").replace(/\p{M}/gu, "").replaceAll("\u0111", "d").trim();
   const search = picker.querySelector("[type=search]"), labels = [...picker.querySelectorAll("label")];

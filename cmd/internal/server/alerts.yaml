@@ -1,4 +1,4 @@
-# Alerts for Prometheus, which must scrape every server's --manage-listen under the job name motcua, every 15 seconds.
+# Alerting rules for Prometheus. Scrape every server's --manage-listen address every 15 seconds, with the job name motcua.
 # The documentation (reference/alerts.md) lists the values of the label "what".
 groups:
   - name: motcua
@@ -10,7 +10,7 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} does not answer."}
 
-      # The gauge already allows for troubles that pass by themselves, so this alert does not wait.
+      # This alert needs no "for" delay, because the gauge already includes a grace period for temporary problems.
       - alert: MotcuaMustAct
         expr: motcua_seconds_left < 0
         labels:

@@ -1,4 +1,4 @@
-# promtool test rules alerts_test.yaml. Each alert is silent while all is well or the trouble is brief, and then fires.
+# Run with "promtool test rules alerts_test.yaml". Each alert must stay silent during a brief problem, and fire if it lasts.
 rule_files: [alerts.yaml]
 evaluation_interval: 10s
 tests:
@@ -25,7 +25,7 @@ tests:
           - exp_labels: {severity: critical, job: motcua, instance: a}
             exp_annotations: {summary: "a fails 25% of its requests."}
 
-  # Each server has its own alerts. A trouble that passes in time raises none.
+  # Each server has its own alerts. A problem that ends within its grace period raises no alert.
   - interval: 10s
     input_series:
       - {series: 'motcua_seconds_left{job="motcua",instance="a",what="write_standby"}', values: 15-10x9}

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Compares the packages that version 1 will keep with the previous release, and fails if the changelog omits a break.
+# Fails if CHANGELOG.md omits an incompatible API change since the previous release. The check covers only the packages
+# that will be stable in version 1.
 set -euo pipefail
 
 previous=0.6.0 commit=93bb654e89661e9ac8da6ed2ffa4fc993d10ddc4
@@ -16,7 +17,7 @@ trap 'rm -rf "$work"' EXIT
 go -C "$here" build -trimpath -o "$work/" golang.org/x/exp/cmd/apidiff
 git archive --prefix=previous/ "$commit" | tar -x -C "$work"
 
-# Only what the changelog has in backquotes, above the previous release, counts as named.
+# Collect the names that the changelog puts in backquotes, above the section of the previous release.
 named=$(sed "/^## $previous /,\$d" CHANGELOG.md | awk -F '`' '{ for (i = 2; i < NF; i += 2) print $i }')
 
 status=0
@@ -24,7 +25,8 @@ for package in engine engine/view engine/errs; do
   (cd "$work/previous" && "$work/apidiff" -w "$work/api" "./$package")
   "$work/apidiff" -incompatible "$work/api" "./$package" >"$work/breaks"
 
-  # A line reads "- Case.Due: removed". It recurs for each type that embeds Case, so the last name, Due, is enough.
+  # apidiff prints lines such as "- Case.Due: removed", and repeats the line for each type that embeds Case.
+  # The changelog therefore needs to mention only the last part of the name, Due.
   while read -r _ change; do
     name=${change%%[:,]*}
     if ! grep -qwF -- "${name##*.}" <<<"$named"; then

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Builds a release from the checkout that this file is in.
+# Builds a release from the checkout that contains this script.
 #
-#   cmd/motcua/release/build.sh VERSION [FOLDER]     such as v0.6.0; FOLDER is dist unless given
+#   cmd/motcua/release/build.sh VERSION [FOLDER]     VERSION is like v0.6.0; FOLDER defaults to dist
 #
-# For each of MOTCUA_PLATFORMS it writes an archive with third-party notices, for Linux also a Debian
-# package and a container image, and at the end SHA256SUMS. It needs Go, git, GNU tar, and Debian's
-# ca-certificates and tzdata for the image. Its tools are pinned in go.mod, here.
-# It builds nothing if the changelog omits a break of the API; see breaks.sh.
+# The script writes an archive with third-party notices for each platform in MOTCUA_PLATFORMS. For
+# Linux, it also writes a Debian package and a container image. SHA256SUMS lists all the files.
+# It needs Go, git and GNU tar. The image also needs Debian's ca-certificates and tzdata. The other
+# tools are pinned in the go.mod next to this script.
+# It builds nothing if the changelog omits an incompatible API change; see breaks.sh.
 set -euo pipefail
 umask 022
 
@@ -23,14 +24,14 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$here/../../.."
 
-# Everything is dated by the commit, so that the same commit gives the same files.
+# Give every file the time of the commit, so that the build is reproducible.
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH CGO_ENABLED=0
 created=$(date --utc --date="@$SOURCE_DATE_EPOCH" +%FT%TZ)
 "$here/breaks.sh"
 go -C "$here" build -trimpath -o "$work/" tool
 
-# notice TITLE FILE... prints licence texts, and fails if there is none.
+# notice TITLE FILE... prints licence files under a title. It fails if no file is given.
 notice() {
   if [ $# = 1 ]; then
     echo "$1 has no licence file" >&2
@@ -41,7 +42,7 @@ notice() {
   for file; do echo && cat "$file"; done
 }
 
-# notices OS ARCH prints the licences of all that the program contains on a platform.
+# notices OS ARCH prints the licences of Go and of every module that is linked into the program on that platform.
 notices() {
   local module folder files
   echo "motcua $version contains the work of others, under the terms below."
@@ -78,8 +79,8 @@ manuals() {
   done
 }
 
-# image ARCH FILE writes an OCI archive: the program on an empty base, with Mozilla's certificate
-# authorities, and Vietnam's time for the nightly backup.
+# image ARCH FILE writes a container image as an OCI archive. The image has no base system. Besides the program, it
+# contains Mozilla's root certificates, and Viet Nam's time zone, which sets the time of the nightly backup.
 image() {
   local root=$work/root-$1 layout=$work/image-$1 user=65532
   install -D -t "$root/usr/bin" "$stage/motcua"
@@ -118,7 +119,7 @@ for platform in $platforms; do
   written+=("$archive")
   if [ "$os" = linux ]; then
     manuals "$stage/man"
-    git archive HEAD cmd/motcua/docs adapters/webui/guide | tar -x --no-same-permissions -C "$stage" # nfpm keeps the dates of a folder's files
+    git archive HEAD cmd/motcua/docs adapters/webui/guide | tar -x --no-same-permissions -C "$stage" # gives the files the commit's time, which nfpm preserves
     deb=motcua_${version#v}_$arch.deb
     VERSION=$version ARCH=$arch STAGE=$stage "$work/nfpm" package --config "$here/nfpm.yaml" --target "$out/$deb" >/dev/null
     image "$arch" "$out/$name.oci.tar"

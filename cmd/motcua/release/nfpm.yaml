@@ -1,4 +1,4 @@
-# The Debian package. build.sh sets the variables, and runs nfpm in the top folder.
+# Defines the Debian package. build.sh sets the variables, and runs nfpm in the root of the repository.
 name: motcua
 version: ${VERSION}
 arch: ${ARCH}

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Follows docs/province.md on five containers, each of which boots Debian 12 with systemd. While two servers take
-# commands, the primary loses its power, returns, and is switched over. Then the database is restored to a point in time.
+# Tests docs/province.md by running its commands on five containers, each of which boots Debian 12 with systemd.
+# While two motcua servers open cases, the primary database loses power and rejoins, and a switchover follows. Finally,
+# the database is restored to a point in time.
 #
 # Usage, as root: failover.sh PROGRAM, where PROGRAM is a static build of motcua. "./test.sh failover" does that.
 #
-# The blocks of the guide run unchanged. The test fails if it has missed one.
-# The machines' image is kept in /var/cache/motcua-failover; delete that folder to get newer packages.
+# The guide's code blocks run unchanged. The test fails if the guide has a block that was not run.
+# The containers' image is cached in /var/cache/motcua-failover. Delete that folder to get newer packages.
 set -euo pipefail
 shopt -s inherit_errexit
 export LC_ALL=C.UTF-8
@@ -26,7 +27,7 @@ fail() {
   exit 1
 }
 
-# await WHAT COMMAND... repeats the command until it succeeds.
+# await WHAT COMMAND... repeats the command until it succeeds. After 150 seconds, it fails with a message about WHAT.
 await() {
   local deadline=$((SECONDS + 150))
   until "${@:2}" >/dev/null 2>&1; do
@@ -37,16 +38,16 @@ await() {
 
 ## The guide
 
-# blocks [HEADING] prints the line numbers at which the blocks under a heading begin, or those of all blocks.
+# blocks [HEADING] prints the number of the first line of each code block under a heading, or in the whole guide.
 blocks() {
   awk -v wanted="${1:-}" 'sub(/^##+ /, "") { heading = $0 } /^```./ && (wanted == "" || heading == wanted) { print NR + 1 }' "$guide"
 }
 
-# block LINE prints the block that begins at a line.
+# block LINE prints the code block that begins at a line.
 block() { sed -n "$1,\${/^\`\`\`/q;p}" "$guide"; }
 
-# follow HEADING [MACHINE] runs each block under a heading on the machines that its first line names.
-# MACHINE is for a block that leaves the choice to the reader.
+# follow HEADING [MACHINE] runs the code blocks under a heading. The first line of a block names the machines to run
+# it on. A block that names no machine runs on MACHINE.
 follow() {
   local lines line hosts host
   say "$1"
@@ -97,10 +98,10 @@ create_machines() {
   done
 }
 
-# init_of MACHINE prints the id of the machine's first process.
+# init_of MACHINE prints the process ID of the machine's systemd.
 init_of() { pgrep --parent "${container[$1]}" --exact systemd; }
 
-# on MACHINE COMMANDS runs the commands there as root. The guide's restore reads the variable target.
+# on MACHINE COMMANDS runs shell commands on a machine as root. It passes $target, which the guide's restore reads.
 on() {
   timeout 240 nsenter --all --target "$(init_of "$1")" \
     env -i HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin MOTCUA_LANG=en target="${target:-}" bash -ec "cd; $2" </dev/null
@@ -123,7 +124,7 @@ boot() {
 
 await_boot() { await "$1 has booted" on "$1" 'systemctl is-active multi-user.target'; }
 
-# cut_power MACHINE disconnects the machine first, so that its peers get no notice of the closed connections.
+# cut_power MACHINE kills a machine. It disconnects the network first, so that peers do not see the connections close.
 cut_power() {
   ip link set "$1" down
   kill -KILL "$(init_of "$1")"
@@ -169,7 +170,7 @@ has_two_standbys() {
 
 motcua() { on app1 ". /root/province/owner.sh; runuser -u motcua -- motcua $*"; }
 
-# open_case SERVER KEY prints the status of the response, and leaves its body in SERVER.json.
+# open_case SERVER KEY opens a case with an idempotency key. It prints the HTTP status, and saves the body in SERVER.json.
 open_case() {
   nsenter --net="/run/netns/$1" curl -s --noproxy '*' --max-time 60 -o "$work/$1.json" -w '%{http_code}' http://localhost:8080/api/v1/cases \
     -H "Authorization: Bearer $token" -H "Idempotency-Key: $2" --json '{
@@ -179,7 +180,7 @@ open_case() {
     }' || true
 }
 
-# desk SERVER opens cases until the file "closed" exists. It repeats a command after a 503, and accepts no other error.
+# desk SERVER opens cases until the file "closed" exists. It retries after a 503, and fails on any other error.
 desk() {
   local key status deadline
   until [ -e "$work/closed" ]; do
@@ -219,7 +220,7 @@ open_desks() {
   await_service
 }
 
-# close_desks EVENT checks the cases, and reports the longest time in which one of the servers acknowledged nothing.
+# close_desks EVENT stops opening cases, checks the stored cases, and reports the longest outage of either server.
 close_desks() {
   local pid outage
   await_service
@@ -309,8 +310,8 @@ rebuild_standby() {
   close_desks 'Rebuilding'
 }
 
-# restore returns to the time in target, when the cases in the file "kept" existed. The only backup is older than
-# the failover and the switchover, so the recovery has to follow both.
+# restore restores the database to the time in $target. The file "kept" lists the cases that existed then. The only
+# backup is older than the failover and the switchover, so the recovery has to replay both.
 restore() {
   local host
   follow 'Restore to a point in time'
@@ -330,8 +331,8 @@ restore() {
   close_desks 'After the approval'
 }
 
-# configure_watchdog checks only that systemd takes the settings. It comes last, because a container has no
-# watchdog, so Patroni cannot start there again.
+# configure_watchdog checks only that systemd accepts the settings. It must run last: a container has no watchdog
+# device, so Patroni cannot start again afterwards.
 configure_watchdog() {
   local host
   follow 'Enable the watchdog'
@@ -351,7 +352,7 @@ rehearse() {
   rebuild_standby
   restore
   configure_watchdog
-  blocks 'Install the packages' >>"$work/followed" # by build_image
+  blocks 'Install the packages' >>"$work/followed" # build_image runs this block
   missed=$(comm -23 <(blocks | sort) <(sort -u "$work/followed"))
   [ -z "$missed" ] || fail "the test does not run the blocks at these lines of province.md: $missed"
 }
@@ -365,7 +366,7 @@ installation=$(block "$(blocks 'Install the packages')")
 image=/var/cache/motcua-failover/$(sha256sum <<<"$installation" | cut -c 1-12)
 [ -d "$image" ] || build_image
 work=${2:-$(mktemp -d /var/tmp/motcua-failover.XXXXXX)}
-# Each machine's systemd needs a control group of its own. A host with the old hierarchy has two trees for that.
+# Each machine's systemd needs its own control group. A host with cgroup v1 can have two hierarchies to create it in.
 mapfile -t groups < <(findmnt -nro TARGET -t cgroup2; findmnt -nro TARGET -t cgroup -O name=systemd)
 groups=("${groups[@]/%//${work##*/}}")
 

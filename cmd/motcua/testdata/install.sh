@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
-# Follows the section Install of docs/operations.md, in a copy of this Debian machine that exists only in memory.
+# Tests the Debian package by running the commands in the section "Install" of docs/operations.md. They run in an
+# in-memory overlay of this Debian machine, so the machine itself is not changed.
 #
 # Usage, as root: install.sh PACKAGE. "./test.sh release" does that.
 #
-# No systemd runs in the copy, so "--now" is left out: the service is enabled but not started. failover.sh starts it.
+# systemd does not run in the overlay, so the script drops "--now" and only enables the service. failover.sh tests
+# that the service starts.
 set -euo pipefail
 
-# Mounts in a namespace of their own end with the script.
+# Restart in a new mount namespace, so that the mounts disappear when the script ends.
 [ -n "${MOTCUA_UNSHARED:-}" ] || MOTCUA_UNSHARED=1 exec unshare --mount "$0" "$@"
 
 top=$(realpath "$(dirname "$0")/../../..")
@@ -22,7 +24,7 @@ mount --rbind /proc "$root/proc"
 cp "$1" "$root/root/$package"
 cp "$top/procedures/districts/phuong-hoan-kiem.yaml" "$root/srv/my-ward.yaml"
 
-# inside COMMANDS runs them in the copy, as root and in root's home folder.
+# inside COMMANDS runs shell commands in the overlay, as root and in root's home folder.
 inside() {
   chroot "$root" env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin bash -ec "cd; $1" </dev/null
 }

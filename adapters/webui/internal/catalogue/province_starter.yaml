@@ -1,4 +1,4 @@
-# The province that the set-up page creates. The page adds its name and its first administrator.
+# The starting file for a province. The set-up page adds the province's name and its first administrator.
 language: 1
 district: province
 province: province
@@ -21,11 +21,11 @@ wards:
     signer: ubnd
     van_hoa_xa_hoi: van-hoa
     van_phong: van-phong
-    # Any division may lead or support a task. The first unit of «officer» gets another office's request for an opinion.
+    # Any division may lead or support a task. A request for an opinion from another office goes to the first unit under «officer».
     chu_tri: [van-phong, kinh-te, van-hoa]
     phoi_hop: [van-phong, kinh-te, van-hoa]
     officer: [van-phong, kinh-te, van-hoa]
-    # People are appointed to these roles by name, because they admit readers to denunciations.
+    # These roles give access to denunciations, so each person must be appointed to them by name.
     reception: van-phong
     inspector: van-phong
     decider: ubnd

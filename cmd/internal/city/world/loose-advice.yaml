@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../procedures/procedure.schema.json
-# A child of the loose permit: the answer may come at any time, even late.
+# A request for advice, which loose-permit opens as a child case. The adviser may answer at any time, even late.
 language: 1
 procedure: loose-advice
 version: 1

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../../../procedures/procedure.schema.json
-# What an office writes every day: letters, quick ones and some that take weeks. How an office works shows in them.
+# An office's everyday letters, some quick and some that take weeks. The simulation uses them to show an office's working patterns.
 language: 1
 procedure: loose-letter
 version: 1

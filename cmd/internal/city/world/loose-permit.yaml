@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../../../procedures/procedure.schema.json
-# A permit of the simulated city whose procedure forbids nothing: no request, return, extension or suspension is
-# bounded. What the law forbids can be done here, and is to be found.
+# A permit in the simulated city. The procedure sets no limit on requests, returns, extensions or suspensions, so
+# simulated officers can do what the law forbids. The indicators must then detect that misconduct.
 language: 1
 procedure: loose-permit
 version: 1

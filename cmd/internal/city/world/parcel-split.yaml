@@ -1,4 +1,4 @@
-# A procedure of the demos, whose middle steps are at the provincial land office. Its steps and limits are invented.
+# A procedure for the demos. The provincial land office does its middle steps. The steps and time limits are invented.
 language: 1
 procedure: parcel-split
 version: 1

@@ -1,5 +1,5 @@
-# A ward of the simulation that something befalls while people work: two of its offices merge, a duty is vacant, half the
-# ward is ill, two wards become one. There is one for each. Names and people are invented.
+# A simulated ward that is disrupted while people work: two offices merge, a role is vacant, half the staff are ill, or two
+# wards merge. The simulation makes a copy of this ward for each disruption. Names and people are invented.
 language: 1
 district: phuong-bien-dong
 calendar: vietnam

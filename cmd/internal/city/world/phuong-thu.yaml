@@ -1,5 +1,5 @@
-# A small office of the simulation that writes letters. There is one for each habit of offices that
-# the indicators look for, named after it.
+# A small simulated office that writes letters. Some indicators look for patterns in the work of a whole office.
+# The simulation makes a copy of this district for each pattern, and names the copy after the pattern.
 language: 1
 district: phuong-thu
 calendar: vietnam

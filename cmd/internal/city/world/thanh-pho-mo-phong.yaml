@@ -1,5 +1,5 @@
-# The city of the simulation: where every conduct that the indicators look for is possible. Names and people are
-# invented.
+# The simulated city. Its units and procedures allow every kind of misconduct that the indicators look for.
+# Names and people are invented.
 language: 1
 district: thanh-pho-mo-phong
 calendar: vietnam

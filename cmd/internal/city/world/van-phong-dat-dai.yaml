@@ -1,4 +1,4 @@
-# The provincial land office of the demos. It runs no procedure, and only does steps of a ward's cases.
+# The provincial land office in the demos. It has no procedures of its own, and only does steps in a ward's cases.
 language: 1
 district: van-phong-dat-dai
 title: Văn phòng đất đai tỉnh | Provincial land office

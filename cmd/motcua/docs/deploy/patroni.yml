@@ -5,7 +5,7 @@ scope: motcua
 # Patroni reads this section only when it creates the cluster. Change it later with "patronictl edit-config".
 bootstrap:
   dcs:
-    ttl: 30 # the seconds after which an unreachable primary is replaced
+    ttl: 30 # an unreachable primary is replaced after this many seconds
     loop_wait: 10
     retry_timeout: 10
     synchronous_mode: true # promote only a standby that has every acknowledged command

@@ -1,4 +1,4 @@
-# The examples about single cases. Each starts from the state that it presumes. 2 March 2026 is a Monday.
+# The examples about single cases. Each example starts from the state that it assumes. 2 March 2026 is a Monday.
 
 cat >tree-felling.yaml <<'END'
 language: 1
@@ -140,7 +140,7 @@ motcua case request 0001 fire --as binh --due 2026-03-09 --reason "Is the tree a
 motcua case request 0001 fire --as binh --due 2026-03-16 --reason "They need a week more"
 motcua case request 0001 fire --as binh --recall --reason "Asked by mistake"
 
-# Supervision. The examples name entries by their numbers, which the notes bring about.
+# Supervision. The examples refer to journal entries by number. The notes pad the journal so that the numbers match.
 restore assigned
 motcua case do 0001 send_reminder --as minh
 motcua case do 0001 note --as nga --reason "Seen"
@@ -165,7 +165,7 @@ sed 's/^version: 1/version: 2/; s/within: 5 working days/within: 7 working days/
 motcua catalogue adopt second.yaml
 motcua case migrate tree-felling --from 1 --to 2 --apply --reason "the limit was mistyped"
 
-# Seals and proofs.
+# Checkpoints and proofs.
 restore accepted
 motcua case do 0001 withdraw --as diep
 motcua audit checkpoint

@@ -1,6 +1,6 @@
 # The examples that run until they are stopped.
 
-# await COMMAND repeats it until it succeeds. It fails if the last job in the background ends first, or after five minutes.
+# await COMMAND repeats a command until it succeeds. It fails if the last background job ends first, or after five minutes.
 await() {
   local deadline=$((SECONDS + 300))
   until "$@"; do

@@ -37,7 +37,7 @@ motcua catalogue adopt birth-registration@9 --on 2027-01-01
 sed 's/^edition: .*/edition: "2027"/' "$shipped/../calendars/vietnam.yaml" >vietnam-2027.yaml
 motcua catalogue adopt vietnam-2027.yaml
 
-# A decision.
+# Importing the annex of a decision.
 restore loaded
 motcua district export phuong-hoan-kiem |
   awk '!/^  officer:/ { print } /^roles:$/ { print "  head: [kinh-te]\n  officer: [kinh-te]" }' >bound.yaml

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../../../procedures/indicators.schema.json
-# What motcua looks for in every district.
-# Titles and messages are hashed into the framework's version and recorded in each
-# district's register, so rewording one makes a new version.
+# The standard indicator set, which defines the findings and figures that motcua reports by default.
+# Titles and messages are part of the set's hash, and each district records the set in its
+# configuration log. Rewording a text therefore makes a new version.
 language: 1
 framework: standard
 edition: "2026-12"
 title: Bộ chỉ số luân chuyển hồ sơ và thời hạn | Indicators of case circulation and timeliness
 source: ["Chỉ thị 24-CT/TU ngày 07/8/2023 của Thành ủy Hà Nội", "Thông tư 01/2018/TT-VPCP", "Quyết định 766/QĐ-TTg ngày 23/6/2022"]
-# The 25 manifestations of Directive 24-CT/TU. H1 to H5 follow the parts of its annex
-# that were available. W6 to W25 are a working list based on speeches and laws:
-# replace them if you have the full annex. `measured` says how much of a
+# Directive 24-CT/TU lists 25 manifestations, which are kinds of misconduct. H1 to H5 follow
+# the parts of its annex that were available. W6 to W25 are a working list based on speeches
+# and laws; replace them if you have the full annex. `measured` says how much of a
 # manifestation a case's history can show: fully, partly or never.
 manifestations:
   H1: {title: "Vi phạm điều đảng viên không được làm, quy định phòng, chống tham nhũng | Breaks party rules or anti-corruption rules", measured: never, official: true}
@@ -81,7 +81,7 @@ indicators:
     severity: warning
     measures: [W11]
     source: ["Nghị định 61/2018/NĐ-CP: Điều 19 khoản 9"]
-  # Office habits: patterns that show in a quarter of a district's log, but not in a single case.
+  # Office patterns: these show in three months of a district's cases, but not in a single case.
   easy-first:
     title: "Hồ sơ dễ xong trước, hồ sơ khó còn lại | Easy ones done, hard ones waiting"
     detector: easy-first
@@ -89,8 +89,8 @@ indicators:
     says: "{holder} còn {count} hồ sơ khó chưa xử lý từ {from}, trong khi nhiều hồ sơ dễ đến sau đã xong | {holder} has {count} hard cases waiting since {from}, while many easy ones that came later are done"
     severity: note
     measures: [W20]
-  # Readings: figures as of an instant, which neither praise nor blame anyone. Reports show only on-time-due,
-  # handling-time, ageing and task-statuses. The others belong to this edition as registers have recorded it.
+  # Readings: figures at a point in time, which neither praise nor blame anyone. Reports show only on-time-due,
+  # handling-time, ageing and task-statuses. The others remain because configuration logs have recorded them in this edition.
   flow:
     title: Tình hình giải quyết hồ sơ | Status of cases
     reading: flow
