@@ -9,44 +9,47 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Districts returns the client's district or, if it has none, all districts that the caller may see. As with
-// [Client.District], their maps and lists are shared and must not be changed.
+// Districts describes the client's district or, if the client has none, every district that the caller may see. The
+// maps and slices in the result are shared, and must not be modified.
 func (c *Client) Districts(ctx context.Context) (view.Districts, error) {
 	return query.Districts(ctx, c.scope())
 }
 
-// District returns the units, officers, leave and procedures of the client's district. The maps and lists of the
-// response are shared, and must not be changed.
+// District describes the client's district: its units, its officers and their leave, and the procedures that it runs.
+// The maps and slices in the result are shared, and must not be modified.
 func (c *Client) District(ctx context.Context) (view.District, error) {
 	return query.District(ctx, c.scope())
 }
 
-// Calendar returns the calendar in force in the client's district. It is shared, and safe for concurrent use.
+// Calendar returns a calendar of office hours and holidays. The calendar is shared, and safe for concurrent use.
 //
-// A version other than "" selects that calendar instead, if one of the client's districts has recorded it.
+// Pass an empty version to get the calendar that the client's district uses now. To get an earlier calendar, pass its
+// version; each journal entry records the version that was used to compute its dates. Calendar returns ErrNotFound if
+// none of the client's districts has ever used that version.
 func (c *Client) Calendar(ctx context.Context, version string) (*calendar.Calendar, error) {
 	return query.Calendar(ctx, c.scope(), version)
 }
 
-// DistrictTitles returns the titles of the districts by id, for a sign-in page. It is fast however many there are. The
-// result is shared and must not be changed.
+// DistrictTitles returns the title of each district, keyed by district ID. It needs no signed-in user, and is fast even
+// with many districts, so a sign-in page can use it. The map is shared, and must not be modified.
 //
-// It omits a district that is unreachable, or that another continues. A district that another engine has loaded appears
-// within ten seconds.
+// Districts that are unreachable, or have been merged into another, are omitted. A district that was added through
+// another engine on the same store appears within ten seconds.
 func (e *Engine) DistrictTitles(ctx context.Context) (map[string]i18n.Text, error) {
 	return e.core.Districts.Titles(ctx)
 }
 
-// Procedures returns every published version, sorted by procedure and version. Each has its latest texts, and the
-// districts that open new cases under it. Every officer may call it, whatever their post.
+// Procedures lists every published version of every procedure, sorted by procedure and version. Each item has the
+// version's latest wording, and lists the districts that use the version for new cases. With [Client.InDistrict], no
+// other district is listed.
 //
-// After [Client.InDistrict] it reads only that district. A service that acts for no officer gets ErrDenied.
+// Any officer may call Procedures. An external program ([view.Service]) gets ErrDenied unless it acts for an officer.
 func (c *Client) Procedures(ctx context.Context) (view.Catalogue, error) {
 	return query.Procedures(ctx, c.scope())
 }
 
-// Procedure returns a published version of a procedure, with its file and its latest texts. Version 0 means the
-// highest. An unknown version is an ErrNotFound.
+// Procedure returns one published version of the named procedure, with its source file and its latest wording. If
+// version is 0, it returns the highest version. It returns ErrNotFound if there is no such version.
 func (c *Client) Procedure(ctx context.Context, name string, version int) (doc view.Procedure, err error) {
 	return query.Procedure(ctx, c.scope(), name, version)
 }

@@ -7,29 +7,29 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Deadlines returns the active time limits of a case, the earliest first, with a day-by-day proof for those that the
-// calendar can count.
+// Deadlines returns a case's due dates, the earliest first, and shows day by day how each was calculated where the
+// calendar allows. The ref parameter is the case's ID, number or key.
 //
-// A timer other than "" selects one limit by name or title ("visit" for the step). Otherwise an ended case gives the
-// last run of each timer.
+// A case has one timer for its current step, named "visit", and the timers that its procedure declares under "timers:".
+// To select one, pass its name or title as timer; the error is ErrNotFound if that timer has never run. Pass "" to get
+// all active timers or, for an ended case, the last run of each timer.
 //
-// The caller needs the right [auth.OpCaseShow], or must be the desk that took the case in for another district. A
-// service that acts for no officer gets ErrDenied.
+// The caller needs the permission [auth.OpCaseShow], or must work at a front desk that received the case on behalf of
+// another district. An external program ([view.Service]) gets ErrDenied unless it acts for an officer.
 //
 // # What overdue means
 //
-// A case can have several SLA timers: one for its current step, and those that its procedure declares under "timers:".
-// One of the latter gives the applicant's due date. That is the date on the receipt, as pauses and extensions have
-// moved it. [view.Case] reports a missed date in these fields:
+// One of the declared timers gives the applicant's due date, which is the date on the receipt as adjusted by any pauses
+// and extensions. [view.Case] reports missed dates in these fields:
 //
-//   - Result.Overdue means that the applicant is still waiting after the due date. Texts for people call only such a
-//     case overdue. Query.ResultOverdue lists these cases.
+//   - Result.Overdue means that the applicant is still waiting after the due date. Messages for people use the word
+//     "overdue" only for such a case. Query.ResultOverdue lists these cases.
 //   - Result.Missed means that the result is late or was late. It stays true after the case has ended.
 //   - Step.Overdue means that the current step is late.
-//   - AnyOverdue means that the case is open, and an office has missed the due date of any of its timers. Unless
-//     Result.Overdue is true as well, the texts say that the step is late.
+//   - AnyOverdue means that the case is open, and an office has missed the due date of at least one timer. If
+//     Result.Overdue is false, messages describe such a case as late in its step.
 //
-// None of them depends on whether [Engine.Run] has fired the timer yet.
+// These fields are correct whether or not [Engine.Run] has fired the timer yet.
 func (c *Client) Deadlines(ctx context.Context, ref, timer string) (doc view.CaseDues, err error) {
 	return query.Deadlines(ctx, c.scope(), ref, timer)
 }

@@ -10,43 +10,51 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Feed returns at most limit entries of the log of the client's district, after a position (zero for the beginning).
-// Positions count from 1 in commit order, so a caller that continues from the last one misses nothing. Events have no
-// personal values.
+// Feed reads the log of the client's district, which lists the journal entries of all its cases in commit order. It
+// returns the entries as events, beginning just after the given position, and returns no more than limit of them.
+// Events contain no personal data.
 //
-// A limit below 1 is an ErrInvalid, and a position that a restore or a failover has lost is an ErrGone. If reading
-// fails midway, Feed returns the earlier events together with the error.
+// To follow the log without missing anything, start with the zero FeedID. Then pass the ID of the last event that you
+// received, parsed with [view.ParseFeedID]. Each district has its own log, with positions that count from 1. If other
+// districts were merged into yours, follow their logs as well.
 //
-// Positions may have gaps, because Feed omits the confidential cases that are hidden from the caller. It also omits the
-// entries of a damaged case, so that it holds up no other. That raises an alert. After a repair, read them with
-// Journal of package audit.
+// Feed returns ErrInvalid if limit is less than 1. It returns ErrGone, wrapping a [LostError], if the position was lost
+// in a database restore or failover. If reading fails midway, Feed returns the events read so far together with the
+// error.
 //
-// A position belongs to one log: after a merger, follow each district of the lineage.
+// The positions of the events can have gaps. Feed skips confidential cases that the caller may not see. It also skips a
+// case whose stored data is damaged, so that the case does not block the feed; the damage raises an alert. After a
+// repair, read the skipped entries with the Journal method of package audit.
 func (c *Client) Feed(ctx context.Context, after view.FeedID, limit int) (events []view.Event, err error) {
 	events, err = query.Feed(ctx, c.scope(), after, limit)
 	return events, publicFeedError(err)
 }
 
-// FeedStart returns the position from which to resume reading the log of the client's district: the given position, in
-// the current epoch. For nil it returns the end of the log.
+// FeedStart returns the position to pass to [Client.Feed] when a reader of a district's log starts or reconnects.
 //
-// A position that the log has lost, or has never had, is an ErrGone.
+// Pass nil to get only new events; FeedStart then returns the end of the log. To reconnect, pass the position that the
+// reader saved. FeedStart checks that position, and returns it with its Epoch brought up to date. (The epoch changes
+// whenever the database is restored.)
+//
+// FeedStart returns ErrGone if the saved position was lost in a restore, or lies beyond the end of the log.
 func (c *Client) FeedStart(ctx context.Context, after *view.FeedID) (view.FeedID, error) {
 	start, err := query.FeedStart(ctx, c.scope(), after)
 	return start, publicFeedError(err)
 }
 
-// LostError is the cause of an ErrGone: a follower of a log has read entries that no longer exist.
+// LostError tells a reader of [Client.Feed] where to resume after a database restore or failover has lost entries that
+// the reader had already seen. It is wrapped in an ErrGone; use errors.As to get it.
 type LostError struct {
-	// Shared is the last position at which the lost log and the current log are known to agree.
-	// The follower must discard later entries and resume from there.
+	// Shared is the last position up to which the lost log and the current log are known to be the same. The reader
+	// must discard the later entries that it has read, and resume from Shared.
 	Shared view.FeedID
 }
 
-// Error names the shared position.
+// Error returns a message that includes e.Shared.
 func (e *LostError) Error() string { return (*query.LostError)(e).Error() }
 
-// publicFeedError turns a lost position into an ErrGone with a [LostError]. Any other error stays as it is.
+// publicFeedError converts the internal error for a log position that was lost in a database restore into the public
+// form: an ErrGone that wraps a [LostError]. Any other error, including nil, is returned unchanged.
 func publicFeedError(err error) error {
 	lost, ok := errors.AsType[*query.LostError](err)
 	if !ok {
@@ -57,52 +65,68 @@ func publicFeedError(err error) error {
 		WithCause((*LostError)(lost))
 }
 
-// On subscribes a handler to the entries of all cases in all districts: moves, warnings, overdue
-// limits, and also take-backs and corrections, whose Entry.TakesBack names what they undo. An event
-// has no personal values or reasons. It is in Config.Language, and names the findings that its entry
-// proves. It may be of a confidential case; see Event.IsConfidential.
+// On subscribes the handler h to the journal entries of all cases in all districts, so that your program can react to
+// them. The handler gets an event for each entry, including transitions, warnings, missed deadlines and corrections.
 //
-// The name identifies a durable subscription, and has up to 64 letters, digits, dots, hyphens and
-// underscores. A new subscription starts with the next commit. An existing one resumes where it
-// stopped, so no event is missed while the program is down. Handlers are called by [Engine.Run], [Engine.RunOnce],
-// [Engine.Advance] and [Engine.Retry], and must not call the first three. Engines that share a store
-// divide the districts of a name among those that have subscribed to it.
+// Events contain no personal data and no free-text reasons. Their texts are in Config.Language. An event also lists any
+// problems, such as buck-passing, that its entry reveals. Events of confidential cases are delivered too; see
+// Event.IsConfidential.
 //
-// Each event is delivered at least once, and those of a case in order. After a crash a case may begin
-// again at an earlier event; a repeat has the same Event.ID. Handlers that take more than a few
-// milliseconds run for up to 32 cases at a time, except on a virtual clock. Events of different cases are in no order,
-// even if the cases belong to one application, so key a table that mirrors cases by Event.Case.
+// The name identifies a durable subscription, and consists of up to 64 letters, digits, dots, hyphens and underscores.
+// A new subscription starts with the next commit. An existing subscription resumes where it stopped, so no event is
+// missed while the program is down. If several engines on one store subscribe with the same name, they divide the
+// districts among themselves. On returns ErrInvalid for a malformed name, and ErrConflict if this engine has already
+// subscribed with that name.
+//
+// Handlers are called by [Engine.Run], [Engine.RunOnce], [Engine.Advance] and [Engine.Retry]. A handler must not call
+// Run, RunOnce or Advance.
+//
+// # Order of delivery
+//
+// Each event is delivered at least once, and the events of one case arrive in order. After a crash, delivery for a case
+// may restart at an earlier event. A repeated event has the same Event.ID.
+//
+// The handler may be called concurrently for up to 32 cases. Events of different cases arrive in no particular order,
+// even if one case continues the other, as after a transfer. If you mirror cases in a table, use Event.Case as its key.
+//
+// # Failures
 //
 // The handler's result decides what happens next:
 //
-//   - nil accepts the event.
-//   - An [errs.UnreachableError] pauses the whole subscription, and parks the cases that have events meanwhile.
-//   - An [errs.RejectedError] makes the event a dead letter, which the case shows. The case's later events follow.
-//   - Any other error, a panic, or outlasting Config.HandlerTimeout parks only this case.
+//   - nil acknowledges the event.
+//   - An ordinary error, a panic, or exceeding Config.HandlerTimeout parks the case, which means that it is set aside
+//     for a retry. Other cases continue.
+//   - An [errs.UnreachableError] pauses the whole subscription. Cases that have events during the pause are parked.
+//   - An [errs.RejectedError] makes the event a dead letter: it is shown on the case, and is not retried automatically.
+//     The case's later events are still delivered.
 //
-// The event of a parked case is retried with exponential backoff from 5 seconds to an hour, and is never dropped.
-// Its later events wait. [Engine.Health] lists parked cases and dead letters, and [Engine.Retry] tries them at
-// once. The error's text is stored, and goes as it is to Config.Log and Health, so it must hold no personal data.
+// The failed event of a parked case is retried with exponential backoff from 5 seconds to an hour, and is never
+// dropped. The case's later events wait for it. [Engine.Health] lists parked cases and dead letters, and [Engine.Retry]
+// retries them immediately. The text of the handler's error is stored, and appears unchanged in Config.Log and Health,
+// so it must not contain personal data.
 //
-// After a restore or a failover, the handler gets an event that has only ID, District, Position and NewEpoch: the
-// entries that it has seen after that position of the district's log are lost. No later entry of the district is
-// delivered until the handler has accepted that event. It cannot be rejected: an [errs.RejectedError] pauses the
-// subscription.
+// # Restores
 //
-// No handler is called for a district that awaits approval after a restore; see package backup. Its
-// events wait, and are delivered after the approval.
+// After a database restore or failover, the handler gets a special event in which only ID, District, Position and
+// NewEpoch are set. It means that the entries of that district's log after Position have been lost. No later entry of
+// the district is delivered until the handler has acknowledged this event. The event cannot be rejected: an
+// [errs.RejectedError] pauses the subscription.
 //
-// A malformed name is an ErrInvalid, and a name already subscribed on this engine an ErrConflict.
+// A restored district may need an administrator's approval; see package backup. Its events are held back until then.
 func (e *Engine) On(ctx context.Context, name string, h func(context.Context, view.Event) error) error {
 	return background.On(ctx, e.core, name, h)
 }
 
-// Retry schedules the parked cases and dead letters of a subscription for an immediate retry, which running engines
-// make within Config.Poll. name is the name given to [Engine.On], or the task of [Engine.Work]. A case with a dead
-// letter restarts at the rejected event.
+// Retry asks for failed event deliveries to be retried now, for example after you have fixed their handler. Pass the
+// subscription name that was given to [Engine.On], or the task that was given to [Engine.Work].
 //
-// If there is anything to retry, the subscription's pause is lifted on every engine; if not, that is no error. If this
-// engine is not running, it runs its own subscriptions before it returns.
+// Retry covers both the events that await an automatic retry and the events that the handler rejected. For a rejected
+// event, the delivery of its case restarts at that event. If the subscription was paused because its destination was
+// unreachable, retrying ends the pause on every engine. If there is nothing to retry, the pause remains, and that is
+// not an error.
+//
+// Engines that are in [Engine.Run] make the retries within Config.Poll. If this engine is not in Run, Retry calls the
+// engine's handlers itself before it returns.
 func (e *Engine) Retry(ctx context.Context, name string) error {
 	return background.Retry(ctx, e.core, name)
 }

@@ -1,9 +1,10 @@
 package errs
 
-// Noun is a kind of thing that people refer to by name.
+// Noun is a kind of thing that users refer to by name, such as a district or an officer. [Error.Noun] uses it to say
+// what an error is about.
 type Noun string
 
-// The nouns. Their values are the English words that messages use.
+// The kinds of thing that an [Error] can be about. Each value is the English word that messages use.
 const (
 	NounDistrict   Noun = "district"
 	NounUnit       Noun = "unit"

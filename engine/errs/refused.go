@@ -8,36 +8,41 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RefusedError reports that the procedure refused a command. The command changed nothing, although a refusal by the
-// loop policy is recorded in the journal. Timers that were due before the command have still fired.
+// RefusedError reports that a case's procedure does not allow a command.
+//
+// The command has no effect, but the case's journal may still have grown, for two reasons. Timers that were already due
+// fire before a command is checked. And if the command was refused because the case has been sent back and forth too
+// often, the journal records the attempt.
 type RefusedError struct {
 	// District and Case identify the case.
 	District string
 	Case     string
-	// Err is the cause, for [errors.As]. Its type may change, so read Detail and Fields where they suffice.
+	// Err is the underlying error, for [errors.As]. Its type may change between releases, so prefer Detail and Fields.
 	Err error
-	// Detail is the refusal as a response, in the client's language. If somebody else changed the case first, it
-	// has the entries after engine.Command.Base.
+	// Detail describes the refusal for display, in the client's language. If the command was refused because somebody
+	// else changed the case first, Detail includes the entries made since engine.Command.IfMatch.
 	Detail view.RefusalDetail
-	// Fields lists every bad input, sorted by key. If there are several, the code is "needs". A single one may have a
-	// more specific code, such as "past_date". It is empty if the refusal is about something else.
+	// Fields lists every bad input of the command, sorted by key. It is empty if the refusal is not about the inputs.
+	// With several bad inputs, Detail.Code is the general code "needs". With only one, the code may be more specific,
+	// such as "past_date".
 	Fields []FieldError
 }
 
-// FieldError says what is wrong with one key of engine.Command.Input.
+// FieldError says what is wrong with one input of a refused command.
 type FieldError struct {
-	// Field is the key.
+	// Field is the key of the input in engine.Command.Input.
 	Field string `json:"field"`
 	// Code is "missing", "invalid" or "not_accepted".
 	Code casefile.Problem `json:"code"`
-	// Detail is a sentence that names the input by its title, in the client's language.
+	// Detail describes the problem in a sentence, in the client's language. It refers to the input by its display
+	// title.
 	Detail string `json:"detail"`
 }
 
-// Error returns the case and the reason in English.
+// Error returns the case and the reason for the refusal, in English.
 func (e *RefusedError) Error() string { return "case " + e.Case + ": " + e.Err.Error() }
 
-// Text returns the reason in both languages.
+// Text returns the reason for the refusal, in Vietnamese and English.
 func (e *RefusedError) Text() i18n.Text {
 	if refusal, ok := errors.AsType[*casefile.Refusal](e.Err); ok {
 		return refusal.Text()
@@ -48,7 +53,8 @@ func (e *RefusedError) Text() i18n.Text {
 // Unwrap returns Err.
 func (e *RefusedError) Unwrap() error { return e.Err }
 
-// Is matches ErrRefused or, if someone else changed the case first, ErrConflict instead.
+// Is makes errors.Is match [ErrRefused]. If the command was refused because somebody else changed the case first, it
+// matches [ErrConflict] instead.
 func (e *RefusedError) Is(target error) bool {
 	if e.Detail.Code == casefile.CodeStale {
 		return target == ErrConflict

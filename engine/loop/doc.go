@@ -1,18 +1,20 @@
-// Package loop recognises buck-passing, and work that goes back and forth. It reads plain lists, and knows nothing of
-// journals, procedures or calendars.
+// Package loop detects buck-passing, and work that goes back and forth between two parties. Package finding uses it to
+// report these patterns, and the rules for commands use it to limit how often a case can be sent back. It works on
+// plain lists, and does not depend on journals, procedures or calendars.
 //
-// Passing the buck is sending a case away with nothing to show for it, after sitting on it or more than once. [Judge]
-// applies that rule to a list of passes, and names each party that did so. It also reports a loop or a long
-// route for which nobody can be named.
+// A pass is an act of sending a case away, for example to another unit. A pass is empty if nothing new was added to the
+// case. A unit or officer passes the buck by making an empty pass after holding the case for a long time, or by making
+// passes repeatedly. [Judge] applies this rule to a list of passes, and names each party that passed the buck. It also
+// reports a case that went round a loop, or through many units, although no single party is to blame.
 //
 // The API of this package may change in any release.
 //
 // # Counting returns
 //
-// A return is a handover that sends the work back, and reverses the last handover between the same two parties. So
-// handing a finished result to the desk that received it is no return, because it does not send back. Nor is sending
-// back to somebody from whom the work never came.
+// A return is a handover that asks for work to be done again, and that reverses the last handover between the same two
+// parties. Handing a finished result to the desk that received the application is not a return, because it asks for
+// nothing to be redone. Nor is sending work back to a party from which it never came.
 //
 // [Returns] numbers the returns in a whole history. An [Exchange] does the same for one handover at a time, for a
-// caller that must decide whether to allow it.
+// caller that must decide whether to allow the handover.
 package loop

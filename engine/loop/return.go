@@ -1,21 +1,24 @@
 package loop
 
-// Handover is the passing of work from one party to another. Parties are compared by name, so the caller must give
-// one name to those that count as the same, such as a unit and its successor.
+// Handover records that one party, such as a unit, gave a case to another party. Parties are compared by name, so the
+// caller must use the same name for parties that count as one, such as a unit and the unit that replaced it.
 type Handover struct {
-	Seq      int64 // the caller's number for it, such as that of a journal entry
+	Seq      int64 // identifies the handover to the caller, such as by a journal entry's number
 	From, To string
-	// SendsBack marks a handover that asks the receiver to do their work again.
+	// SendsBack reports that the handover asks the receiver to do their work again.
 	SendsBack bool
 }
 
-// Return describes a handover that is a return. The zero Return stands for one that is not.
+// Return describes a handover that sends a case back for rework to the party that it just came from. The zero Return
+// means that a handover is not such a return.
 type Return struct {
-	Number   int   // counts the returns between the two parties in both directions, from 1
-	Reverses int64 // the Seq of the handover that it reverses
+	Number   int   // 1 for the first return between the two parties, in either direction, and so on
+	Reverses int64 // the Seq of the earlier handover that this one reverses
 }
 
-// Returns gives the Return of each handover of a history, at the same index. The earliest handover comes first.
+// Returns finds the returns among a case's handovers. A return sends the case back for rework to the party that it came
+// from. The handovers must be ordered oldest first. Element i of the result describes history[i], and is zero if that
+// handover is not a return.
 func Returns(history []Handover) []Return {
 	returns := make([]Return, len(history))
 	exchanges := map[Pair]Exchange{}
@@ -29,13 +32,16 @@ func Returns(history []Handover) []Return {
 	return returns
 }
 
-// Exchange is what has passed between two parties so far. The zero Exchange has no handover yet.
+// Exchange counts how often a case was sent back for rework between two parties, such as two units. Pass it each
+// handover between them with [Exchange.Add]. The zero Exchange has seen no handovers.
 type Exchange struct {
-	Last    Handover // the latest handover between the two, whether or not it was a return
-	Returns int      // how many of their handovers were returns
+	Last    Handover // the latest handover between the two parties, in either direction
+	Returns int      // how many of the handovers sent the case back for rework
 }
 
-// Add records the next handover between the two parties, and says which return it is, if any.
+// Add records the next handover of a case between the exchange's two parties. The handover is a return if it asks for
+// rework and goes in the opposite direction to the previous handover. Add counts and describes a return, and gives the
+// zero Return for any other handover.
 func (e *Exchange) Add(next Handover) Return {
 	last := e.Last
 	e.Last = next
@@ -49,8 +55,9 @@ func (e *Exchange) Add(next Handover) Return {
 	return Return{Number: e.Returns, Reverses: last.Seq}
 }
 
-// Pair is two parties, whichever of them hands over to the other. A sorts before B.
+// Pair is an unordered pair of parties, for grouping the handovers between them in both directions. Create it with
+// [PairOf], which sorts the two names.
 type Pair struct{ A, B string }
 
-// PairOf returns the same Pair for both orders of its arguments.
+// PairOf returns the Pair of the parties a and b. The order of the arguments does not matter.
 func PairOf(a, b string) Pair { return Pair{min(a, b), max(a, b)} }

@@ -8,8 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Apply makes one change, effective at the given instant. An inheritance also needs the other timer, and is applied by
-// [Timer.Inherit]. Backdate only sets the dates that follow from [Timer.MoveStart] or [Timer.MoveResumption].
+// Apply updates t with a recorded change that took effect at the given time. It is used to rebuild a timer from a
+// case's journal. The change already contains the new due dates, so Apply needs no calendar.
+//
+// Two kinds of change need data that a [Change] does not hold. For the kind [Inherit], which copies another case's
+// timer, call [Timer.Inherit] instead. For the kind [Backdate], which corrects a time of receipt, call
+// [Timer.MoveStart] or [Timer.MoveResumption] before Apply.
 func (t *Timer) Apply(change *Change, at time.Time) {
 	switch change.Kind {
 	case Start:
@@ -33,7 +37,9 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 			t.Expired = t.Expired && t.EndedLate()
 		}
 	case Recompute:
-		// A later step keeps the FirstDue of the former calendar, which is harmless: no step is judged by it.
+		// The calendar was corrected. FirstDue normally describes the timer's first run, so update it only during that
+		// run. The timer of the current step resets FirstDue in later runs too, but a stale value is harmless there,
+		// because a step's lateness does not depend on it.
 		if t.Run == 1 {
 			t.FirstDue = change.FirstDue
 		}
@@ -44,7 +50,8 @@ func (t *Timer) Apply(change *Change, at time.Time) {
 	}
 }
 
-// setDates puts the due date and target of a change in force.
+// setDates copies the due date and the target date from change to t. If the change has moved the due date into the
+// future, setDates also clears t.Expired, so that the timer can expire again.
 func (t *Timer) setDates(change *Change) {
 	t.Due = change.Due
 	t.Target = change.Target
@@ -53,7 +60,9 @@ func (t *Timer) setDates(change *Change) {
 	}
 }
 
-// setLimit puts the limit of a change in force, if its kind has one.
+// setLimit copies the new time limit from change to t, for the kinds of change that replace the limit: an extension, a
+// correction, or a migration to another version of the procedure. It does nothing for other kinds. The due dates are
+// set separately, by setDates.
 func (t *Timer) setLimit(change *Change) {
 	switch change.Kind {
 	case Extend, CorrectExtension:
@@ -63,7 +72,9 @@ func (t *Timer) setLimit(change *Change) {
 		t.BaseLimit = change.BaseLimit
 		t.FirstLimit = change.FirstLimit
 	case Correct:
-		if change.LimitIndex != t.LimitIndex { // BaseLimit stood in for the limit at the old index
+		// A procedure may declare several limits for a timer. BaseLimit overrides the one at LimitIndex, so it no
+		// longer applies if the correction selects another.
+		if change.LimitIndex != t.LimitIndex {
 			t.BaseLimit = Limit{}
 		}
 		t.BaseLimit = cmp.Or(change.BaseLimit, t.BaseLimit)
@@ -75,17 +86,21 @@ func (t *Timer) setLimit(change *Change) {
 		t.FirstLimitIndex = change.LimitIndex
 		t.BaseLimit = change.BaseLimit
 		t.FirstLimit = change.FirstLimit
-		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue) // only a migration for an earlier receipt changes it
+		// change.FirstDue is set only if the case migrates because its time of receipt was corrected.
+		t.FirstDue = cmp.Or(change.FirstDue, t.FirstDue)
 	}
 }
 
-// reservedPauses is the number of pauses for which a new timer has room.
+// reservedPauses is the initial capacity of Timer.Pauses.
 const reservedPauses = 8
 
-// start begins a run. The promise, the past limits and FromReception are kept. A later run also keeps
-// FirstStarted, FirstDue and FirstLimit.
+// start starts or restarts the timer at the given time, with the limit and due dates from change. Each start begins a
+// new run.
+//
+// A restart normally keeps FirstStarted, FirstDue and FirstLimit, so that it cannot hide a missed original due date.
+// The timer of the current step resets them too, because each of its runs times a different step.
 func (t *Timer) start(change *Change, at time.Time) {
-	// Reuse or reserve room for pauses, so that applying the first of them allocates nothing.
+	// Reuse or preallocate the slice, so that the first few pauses cause no allocation.
 	pauses := t.Pauses[:0]
 	if cap(pauses) == 0 {
 		pauses = make([]calendar.Pause, 0, reservedPauses)
@@ -125,14 +140,15 @@ func (t *Timer) start(change *Change, at time.Time) {
 	}
 }
 
-// stop ends the run, and its open pause with it.
+// stop stops t at the given time. If t is paused, the pause ends at the same time.
 func (t *Timer) stop(at time.Time) {
 	t.resume(at)
 	t.Active = false
 	t.Stopped = at
 }
 
-// pause opens a pause, or reopens one that ended at this instant.
+// pause pauses t at the given time. If the previous pause ended at exactly that time, it is reopened, so that the two
+// pauses become one.
 func (t *Timer) pause(at time.Time) {
 	if n := len(t.Pauses); n > 0 && t.Pauses[n-1].To.Equal(at) {
 		t.Pauses[n-1].To = time.Time{}
@@ -141,7 +157,8 @@ func (t *Timer) pause(at time.Time) {
 	t.Pauses = append(t.Pauses, calendar.Pause{From: at})
 }
 
-// resume ends an open pause. A pause of zero length is removed.
+// resume ends t's current pause at the given time, and does nothing if t is not paused. If the pause would have zero
+// length, it is removed.
 func (t *Timer) resume(at time.Time) {
 	last := len(t.Pauses) - 1
 	if last < 0 || !t.Pauses[last].To.IsZero() {
@@ -155,10 +172,15 @@ func (t *Timer) resume(at time.Time) {
 	t.Pauses[last].To = at
 }
 
-// recalculate sets the due date of the stopped timer, or of one of its past limits.
+// recalculate applies a [Recalculate] change, which corrects a due date after the fact. If change.Past is 0, the due
+// date is that of the timer itself, which has stopped. The timer then ceases to be expired if it turns out to have
+// stopped in time.
+//
+// Otherwise the due date belongs to an earlier limit that has since been replaced, for example by an extension. That
+// limit is t.Past[change.Past-1].
 func (t *Timer) recalculate(change *Change) {
 	if change.Past > 0 {
-		t.Past = slices.Clone(t.Past) // copies of the timer share the list
+		t.Past = slices.Clone(t.Past) // copies of the timer share the slice
 		t.Past[change.Past-1].Due = change.Due
 		return
 	}
@@ -167,7 +189,9 @@ func (t *Timer) recalculate(change *Change) {
 	t.Expired = t.Expired && t.EndedLate()
 }
 
-// Inherit applies a change of that kind. It makes t a copy of another timer, with the due dates of the change.
+// Inherit makes t a copy of another case's timer, but takes the due date and the target date from change. It is used
+// when a case replaces one that was cancelled as a mistake, and continues that case's timers. Call it instead of
+// [Timer.Apply] for a change of kind [Inherit].
 func (t *Timer) Inherit(from *Timer, change *Change) {
 	pauses := append(t.Pauses[:0], from.Pauses...)
 	*t = *from
@@ -176,7 +200,11 @@ func (t *Timer) Inherit(from *Timer, change *Change) {
 	t.Target = change.Target
 }
 
-// MoveStart sets the start of a run, also in its past limits.
+// MoveStart corrects the time at which the timer started. It is used when an officer corrects the time at which an
+// application, or an applicant's response, was received.
+//
+// A timer can be restarted, and each start begins a new run. The run parameter says which start to correct, counting
+// from 1. MoveStart also updates that run's earlier limits in t.Past. It does not recalculate due dates.
 func (t *Timer) MoveStart(run int, start time.Time) {
 	if run == 1 {
 		t.FirstStarted = start
@@ -185,7 +213,7 @@ func (t *Timer) MoveStart(run int, start time.Time) {
 		t.Started = start
 	}
 
-	t.Past = slices.Clone(t.Past) // copies of the timer share the list
+	t.Past = slices.Clone(t.Past) // copies of the timer share the slice
 	for i := range t.Past {
 		if t.Past[i].Run == run {
 			t.Past[i].Started = start
@@ -193,13 +221,17 @@ func (t *Timer) MoveStart(run int, start time.Time) {
 	}
 }
 
-// MoveResumption lets a run that resumed at one time resume at another, also in its past limits.
+// MoveResumption corrects the time at which the timer resumed after a pause. It is used when an officer corrects the
+// time at which an applicant responded. The recorded time is from, and the correct time is to.
+//
+// A timer can be restarted, and each start begins a new run. The run parameter says which run had the pause, counting
+// from 1. MoveResumption also updates that run's earlier limits in t.Past. It does not recalculate due dates.
 func (t *Timer) MoveResumption(run int, from, to time.Time) {
 	if t.Run == run {
 		t.Pauses = withResumption(t.Pauses, from, to)
 	}
 
-	t.Past = slices.Clone(t.Past) // copies of the timer share the list
+	t.Past = slices.Clone(t.Past) // copies of the timer share the slice
 	for i := range t.Past {
 		if past := &t.Past[i]; past.Run == run && past.Stopped.After(calendar.Earliest(from, to)) {
 			past.Pauses = withResumption(past.Pauses, from, to)
@@ -207,8 +239,12 @@ func (t *Timer) MoveResumption(run int, from, to time.Time) {
 	}
 }
 
-// withResumption returns a copy of pauses with a resumption moved. No pause need end at from: an empty one is not kept,
-// and one that another follows at once is joined to it.
+// withResumption returns a copy of a timer's pauses in which the end of one pause is corrected. The recorded end is
+// from, and the correct end is to. For example, correcting 11:00 to 10:00 turns the pause 09:00-11:00 into 09:00-10:00.
+//
+// A timer drops empty pauses and joins adjacent pauses, so the recorded end may not be in the list. withResumption
+// therefore works on the interval between the two times. The interval becomes paused if the correct end is later, and
+// unpaused if it is earlier.
 func withResumption(pauses []calendar.Pause, from, to time.Time) []calendar.Pause {
 	if to.After(from) {
 		return calendar.MergePauses(append(slices.Clone(pauses), calendar.Pause{From: from, To: to}))

@@ -6,26 +6,32 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Balance is what earlier visits to a step leave of its allowance. It is zero for a visit that gets new time.
+// Balance records how much of a step's time budget a case has used in its earlier visits to that step. A case that
+// returns to a step gets only the time that is left: if the step allows 16 hours and the first visit took 10, the
+// second visit gets 6. The zero Balance means that a visit gets the step's full time.
 type Balance struct {
-	Since         time.Time // the start of the first visit
-	Whole         Limit     // the limit that this visit would have had as the first
-	Allowed, Used int64     // in working minutes; Allowed includes the extensions of the earlier visits
+	Since time.Time // when the first visit started
+	Whole Limit     // the step's full limit, before earlier visits are deducted
+	// Allowed is the time budget, including extensions granted in earlier visits, and Used is the time that those
+	// visits took. Both are in working minutes.
+	Allowed, Used int64
 }
 
-// IsZero reports whether there are no earlier visits.
+// IsZero reports whether b is the zero Balance, which means that no earlier visits to the step are deducted.
 func (b Balance) IsZero() bool { return b.Since.IsZero() }
 
-// IsOverdrawn reports whether the earlier visits took more than the allowance.
+// IsOverdrawn reports whether the case's earlier visits to the step took longer than the step's time budget.
 func (b Balance) IsOverdrawn() bool { return b.Used > b.Allowed }
 
-// Left returns the limit of the next visit. It is at least one minute, because the calendar cannot count less.
+// Left returns the time limit for the case's next visit to the step: the working minutes that the earlier visits left
+// unused. The result is at least one minute, because the calendar does not accept a shorter limit.
 func (b Balance) Left() Limit {
 	return Limit{Limit: calendar.Limit{N: max(b.Allowed-b.Used, 1), Unit: calendar.WorkingMinute}}
 }
 
-// Spent returns the minutes that add up to the allowance with the limit of the next visit. The minute that an
-// overdrawn step still gets does not raise its allowance.
+// Spent returns how many working minutes of a step's time budget the case used in its earlier visits to the step. If
+// the visits exceeded the budget, the next visit still gets one minute (see [Balance.Left]). Spent is then one minute
+// less than the budget, so that Spent and Left add up to the budget.
 func (b Balance) Spent() int64 {
 	if b.IsOverdrawn() {
 		return b.Allowed - 1
@@ -33,17 +39,19 @@ func (b Balance) Spent() int64 {
 	return b.Used
 }
 
-// StateVisit is a run of the [Step] timer that has ended.
+// StateVisit records one completed stay of a case in a step, as measured by the [StepTimer]. If the case returns to the
+// step, [Counter.Balance] uses these records to calculate how much of the step's time is left.
 type StateVisit struct {
-	Step             string           // the caller's name for the step
-	Limit            calendar.Limit   // with its extensions
-	Spent            int64            // of the Balance with which it began
-	Started, Stopped time.Time        // when the step was entered and left
-	Pauses           []calendar.Pause // all have ended; the list is never modified
-	ExtendedTo       time.Time        // the date granted to another office that did the step, or zero
+	Step             string           // the name of the step
+	Limit            calendar.Limit   // the time limit of this visit, including extensions
+	Spent            int64            // working minutes used by earlier visits; see Balance.Spent
+	Started, Stopped time.Time        // when the case entered and left the step
+	Pauses           []calendar.Pause // none is still open; the slice must not be modified
+	ExtendedTo       time.Time        // if another office did the step and got an extension, its new deadline
 }
 
-// AsVisit returns the run of t as a visit to a step that ends at an instant.
+// AsVisit is called on a step's timer when the case leaves the step. It returns a record of the case's stay, which ends
+// at the given time. If the timer is paused, the record shows the pause as ended. The timer is not modified.
 func (t *Timer) AsVisit(step string, end time.Time) StateVisit {
 	ended := Timer{Pauses: append([]calendar.Pause(nil), t.Pauses...)}
 	if t.Paused() {
@@ -55,8 +63,12 @@ func (t *Timer) AsVisit(step string, end time.Time) StateVisit {
 	}
 }
 
-// Balance adds up the visits to the step of visits[0]. Its allowance is the most that any of them had, or what the
-// limit whole would have given the first. The result is zero if whole has no due date.
+// Balance is called when a case comes back to a step. It calculates the step's time budget, and how much of it the
+// case's earlier visits have used.
+//
+// The visits must begin with the case's first visit to this step; visits to other steps are ignored. The whole
+// parameter is the step's full time limit. That limit is the budget, unless an earlier visit was given more time.
+// Balance returns the zero Balance if the limit cannot be converted to working minutes.
 func (c Counter) Balance(visits []StateVisit, whole Limit) Balance {
 	first := &visits[0]
 	balance := Balance{Since: first.Started, Whole: whole}
@@ -72,8 +84,9 @@ func (c Counter) Balance(visits []StateVisit, whole Limit) Balance {
 		given := max(c.minutesOf(visit.Limit, visit.Started, visit.Pauses), c.minutesUntil(&visit, visit.ExtendedTo))
 		used := c.minutesUntil(&visit, visit.Stopped)
 
-		// Rounding must not overdraw a visit that ended in time.
-		due, _ := c.LimitDue(Limit{Limit: visit.Limit}, visit.Started, visit.Pauses) // zero after an error
+		// The time used is rounded up, which must not make a punctual visit appear to have exceeded its budget. If
+		// LimitDue fails, due is zero, and nothing is adjusted.
+		due, _ := c.LimitDue(Limit{Limit: visit.Limit}, visit.Started, visit.Pauses)
 		if !visit.Stopped.After(due) {
 			given = max(given, used)
 		}
@@ -84,8 +97,12 @@ func (c Counter) Balance(visits []StateVisit, whole Limit) Balance {
 	return balance
 }
 
-// LeftOf returns what the earlier visits leave of another limit for their step, such as a corrected one or a target.
-// It returns the limit itself if there are no such visits, or if it is no amount of time.
+// LeftOf returns how much of a time limit remains for a case that has come back to a step. It deducts the time that the
+// earlier visits used, which b records. For example, if they used 10 hours without an extension, a limit of 12 hours
+// leaves 2.
+//
+// [Balance.Left] does this for the step's ordinary limit. Use LeftOf for any other limit, such as a corrected one.
+// LeftOf returns the limit unchanged if b is zero, or if the limit is not a length of time.
 func (c Counter) LeftOf(limit Limit, b Balance) Limit {
 	if b.IsZero() {
 		return limit
@@ -99,7 +116,9 @@ func (c Counter) LeftOf(limit Limit, b Balance) Limit {
 	return b.Left()
 }
 
-// minutesOf returns the working minutes that a limit allows, or 0 if it cannot be counted.
+// minutesOf converts a time limit, such as "5 working days", to working minutes. The result depends on when the timer
+// starts and on its pauses, because days differ in their office hours. It is 0 if there is no limit or the due date
+// cannot be calculated.
 func (c Counter) minutesOf(limit calendar.Limit, start time.Time, pauses []calendar.Pause) int64 {
 	timer := Timer{Active: true, Limit: Limit{Limit: limit}, Started: start, Pauses: pauses}
 	if err := c.ConvertToMinutes(&timer); err != nil {
@@ -111,8 +130,9 @@ func (c Counter) minutesOf(limit calendar.Limit, start time.Time, pauses []calen
 	return timer.Limit.N
 }
 
-// minutesUntil returns the working minutes of a visit until an instant, rounded up. Fractions of a second are dropped
-// first, so that the tick after a due date costs no minute.
+// minutesUntil returns how many working minutes a case had spent in one visit to a step by the given time. Pauses are
+// not counted, and the result is rounded up. Fractions of a second are dropped first, so that a visit which ends a
+// microsecond after its deadline is not charged another minute.
 func (c Counter) minutesUntil(visit *StateVisit, end time.Time) int64 {
 	between := func(from, to time.Time) time.Duration {
 		return c.Calendar.Between(from.Truncate(time.Second), to.Truncate(time.Second))

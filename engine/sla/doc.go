@@ -1,15 +1,18 @@
-// Package sla counts SLA timers in an office's calendar: when a time limit is due, what a pause or an extension does to
-// it, and when to warn. It reads no clock and stores nothing. The caller decides when a timer starts, and what follows
-// if it expires.
+// Package sla implements SLA timers on an office's calendar. It computes when a time limit is due, how a pause or an
+// extension moves the due date, and when to warn. The engine uses it for the time limits of cases and their steps.
 //
-// A [Timer] measures a piece of work, called a case, against a [Limit]. Each period from a start to a stop is a run.
-// A due date follows from the run's start, limit and pauses alone, so it can be counted again at any time.
+// The package reads no clock and stores nothing. The caller decides when a timer starts, and what happens when it
+// expires.
+//
+// A [Timer] measures a piece of work, called a case, against a [Limit]. A timer can be restarted, and each period from
+// a start to a stop is called a run. A due date depends only on the calendar and on the run's start, limit and pauses,
+// so it can be recomputed at any time.
 //
 //   - A [Counter] starts, pauses, resumes and extends a timer, and returns each [Change] with its due dates.
 //   - [Timer.Apply] rebuilds the timer from the stored changes. It needs no calendar, so a later change to the calendar
 //     does not rewrite history.
-//   - [Counter.NextAlarm] says when the timer next needs attention.
-//   - [Timer.KeepLimit] records a limit before it is replaced, so that no extension or restart hides a delay.
+//   - [Counter.NextAlarm] returns the timer's next warning or expiry.
+//   - [Timer.KeepLimit] records a limit before it is replaced, so that an extension or a restart cannot hide a delay.
 //
 // The API of this package may change in any release.
 package sla

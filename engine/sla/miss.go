@@ -6,23 +6,25 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Miss is a time limit that ran out.
+// Miss describes a time limit that ran out before the work was done. It is returned by [Timer.Missed].
 type Miss struct {
 	Timer string // the timer's name
-	Run   int    // the number of its run
-	// The limit ran from Started to Stopped, outside its Pauses.
+	Run   int    // which run of the timer had the limit, from 1
+	// The limit was counted from Started to Stopped, except during Pauses. Stopped is after Due.
 	Started, Due, Stopped time.Time
 	Pauses                []calendar.Pause
 }
 
-// Missed returns the limits of the timer that had run out before an instant, the oldest first, with their due dates
-// after all corrections. A limit that went on is stopped at that instant.
+// Missed returns the limits of t that had run out by a given time, oldest first. It checks the current limit, and the
+// earlier limits that an extension or a restart replaced. The until parameter is usually the current time. If a missed
+// limit was still running then, its Miss.Stopped is set to that time.
 //
-// Ask it whether and since when work is late. Expired only silences an alarm, and an extension clears it.
+// Use Missed, not t.Expired, to find out whether and since when work is late. Expired only prevents a repeated alarm,
+// and an extension can clear it.
 func (t *Timer) Missed(until time.Time) (missed []Miss) {
 	add := func(limit *Timer) {
 		stopped := calendar.Earliest(limit.Stopped, until)
-		// There is no due date to miss while an open pause defers it, or if the timer has no limit at all.
+		// Due is zero, and so cannot be missed, if the timer is paused with time left or has no limit.
 		if !limit.Due.IsZero() && stopped.After(limit.Due) {
 			missed = append(missed, Miss{t.Name, limit.Run, limit.Started, limit.Due, stopped, limit.Pauses})
 		}

@@ -1,12 +1,16 @@
 package view
 
-// ApplicationRef names an application by its first case. A child case and a confidential case name themselves.
+// ApplicationRef identifies an application by its first case. One application can span several cases, if it is
+// transferred to another district or is voided and entered again.
+//
+// A child case refers to itself. So does a confidential case, because its readers may have no right to know of the
+// earlier case.
 type ApplicationRef struct {
 	// District is the id of the district in which the first case was opened.
 	District string `json:"district"`
-	// Number is the number of that case, which is on the applicant's receipt.
+	// Number is the number of the first case, which is printed on the applicant's receipt.
 	Number string `json:"number"`
-	// Key is the key under which the caller's own system opened it, and is unique only within District. It names the
-	// application in every district that has held it. It is omitted if there is none.
+	// Key is the identifier that the caller's own system gave the application when it opened the first case. The key
+	// stays the same after a transfer, but is unique only within District. It is omitted if no key was given.
 	Key string `json:"key,omitempty"`
 }

@@ -6,32 +6,36 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// AsOf states what a response is based on: a time, and the positions up to which the district logs were read.
+// AsOf describes how current and how complete the data in a response is.
 type AsOf struct {
-	At        time.Time        `json:"at"`        // the time that the response describes
-	Positions map[string]int64 `json:"positions"` // the last position read in each district's log, by district id
-	// ForAudit reports whether the database is an audit copy, which lacks personal values, reasons and attachments.
+	At time.Time `json:"at"` // the time that the response describes
+	// the last position read in each district's log of entries, by district id
+	Positions map[string]int64 `json:"positions"`
+	// ForAudit reports whether the database is a copy made for auditors, which has no personal values, reasons or
+	// attachments.
 	ForAudit bool `json:"for_audit,omitempty"`
-	// UntrustedClock is set while the system clock is not trusted. At is then no later than the last trusted time,
-	// and no command is accepted.
+	// UntrustedClock is set while the engine distrusts the system clock because it has jumped. At is then no later than
+	// the last trusted time, and no command is accepted.
 	UntrustedClock *UntrustedClock `json:"untrusted_clock,omitempty"`
-	// Missing are the districts that the response covers or mentions, but that could not be read.
+	// Missing lists the districts that the response covers or mentions but that could not be read.
 	Missing Missing `json:"missing,omitempty"`
-	// Damaged are the cases that the response leaves out because their journals are damaged. They may or may not match
+	// Damaged lists the cases that were omitted because their journals are corrupt. It is not known whether they match
 	// the query.
 	Damaged []DamagedCase `json:"damaged,omitempty"`
-	// Unsettled is the error of the cases that could not be brought up to At, or nil. The document shows them as they
-	// were written, except those in Damaged.
+	// Unsettled is non-nil if some cases could not be brought up to date. A query applies, in memory, any timers that
+	// were due by At but have not fired yet. If that fails for a case, the response shows the case as last stored. The
+	// error also covers the cases in Damaged, which are not shown.
 	Unsettled error `json:"-"`
 
-	// Zone is the local time in which the text shows times.
+	// Zone is the time zone used when the response is formatted as text.
 	Zone calendar.Zone `json:"-"`
 }
 
-// DamagedCase is a case whose journal cannot be read. It refuses all commands until it is restored from a backup, and an
-// audit names the damaged entry.
+// DamagedCase identifies a case whose journal is corrupt. All commands on the case fail until it is restored from a
+// backup. An audit shows which entry is damaged.
 type DamagedCase struct {
-	District string `json:"district"` // the id of the district whose log has the case
-	// Number is omitted for a confidential case, and whenever the caller may not learn which case it is.
+	District string `json:"district"` // the id of the district that stores the case
+	// Number is the case number. It is omitted for a confidential case, and whenever the caller may not know which case
+	// is damaged.
 	Number string `json:"number,omitempty"`
 }

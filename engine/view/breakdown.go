@@ -6,108 +6,138 @@ import (
 	"time"
 )
 
-// TimeBreakdown says whose time a case took, from its receipt to its result or to now. Every report adds up such accounts.
-// All amounts are working time.
+// TimeBreakdown divides the time spent on a case by step and by responsible party, and shows who caused any delay. It
+// covers the period from when the application was received until the result was ready or the case ended, or until now
+// if neither has happened. Reports add up these breakdowns. All durations are in working time.
 type TimeBreakdown struct {
-	// Spans cover the whole time without gap or overlap, the earliest first.
+	// Spans divides the period into consecutive intervals, oldest first, with no gaps or overlaps.
 	Spans []Span `json:"spans"`
-	// Steps are the rows in which the spans add up, in the order in which they began. Waiting is in no row.
+	// Steps totals the spans for each step, in the order in which the steps began. Spans with the reason "waiting" are
+	// not counted in any step.
 	Steps []BreakdownRow `json:"steps"`
-	// LateSeconds is the time for which the time limits of the whole case ran beyond their due dates.
+	// LateSeconds is how long the case ran past its overall due dates, as opposed to the due dates of single steps.
 	LateSeconds int64 `json:"late_seconds"`
-	// Shares divide the lateness, the largest first. A punctual case has none. They add up to more than LateSeconds if
-	// other steps were quick.
+	// Shares lists how much delay each party caused, largest first. It is empty if the case is on time. The sum can
+	// exceed LateSeconds: if one step runs 3 hours over and another finishes 2 hours early, the share is 3 hours
+	// although the case is only 1 hour late.
 	Shares []Share `json:"shares"`
 
-	// Notes explain the lateness and the shares in sentences, or say that the case is punctual.
+	// Notes holds sentences for display that explain the delay and the shares, or say that the case is on time.
 	Notes []string `json:"-"`
-	// Rulings are the sequence numbers of the case's rulings that have not been revoked. Revocable are those of them
-	// that the caller may revoke. Both are empty in the account of a request.
+	// Rulings holds the journal sequence numbers of the rulings in force. A ruling is a unit head's decision to excuse
+	// a period or to charge it to a unit. Revocable is the subset that the caller may revoke. Both are empty in the
+	// nested breakdown of a child case.
 	Rulings, Revocable []int64 `json:"-"`
 }
 
-// Span is a period of a case with one step, one reason and at most one party.
+// Span is an interval of a case's time breakdown during which the step, the responsible party and the reason for the
+// time spent all stayed the same.
 type Span struct {
 	From    time.Time `json:"from"`    // when it began
 	To      time.Time `json:"to"`      // when it ended, or the time of the response if it still lasts
 	Seconds int64     `json:"seconds"` // the working time from From to To
-	// Step is the name of the state. It is null for a period that was recorded in hindsight, such as a backlog.
+	// Step is the name of the case's state. It is null for a period that was recorded afterwards, such as the time that
+	// the application spent on paper before it was entered.
 	Step *string `json:"step"`
-	// Reason is the first of these that applies: "ruled", "backlog", "unrecorded", "waiting", "outside", "asked",
-	// "vacant", "unassigned", "leave" or "held".
+	// Reason says how the time was spent. It is the first of these that applies:
+	//
+	//   - "ruled": a unit head has excused the period or charged it to a unit.
+	//   - "backlog": the case was on paper before the district adopted the procedure.
+	//   - "unrecorded": the case was entered late, was ended by mistake, or was voided and not yet replaced.
+	//   - "waiting": the case was suspended, or waited for the applicant, a date or a program.
+	//   - "outside": the case waited for an outside body.
+	//   - "asked": the case waited for other offices to answer its requests.
+	//   - "vacant": nobody who could do the work was in post and present.
+	//   - "unassigned": no officer had the case.
+	//   - "leave": the officer who had the case was on leave.
+	//   - "held": an officer had the case.
 	Reason string `json:"reason"`
-	// Party is whose time it is. It is null for the reasons "waiting" and "asked".
+	// Party is who is responsible for the time. It is null for the reasons "waiting" and "asked".
 	Party *Party `json:"party"`
-	// Entry is the sequence number of the entry that began the period, or that records it in hindsight.
+	// Entry is the sequence number of the journal entry that began the period, or that recorded it afterwards.
 	Entry int64 `json:"entry"`
 
-	// Text says the reason and the party in the reader's language.
+	// Text describes the reason and the party in the reader's language.
 	Text string `json:"-"`
 }
 
-// BreakdownRow is the time of one step. All visits to the step add up in it, unless a timer of the case starts afresh.
-// Each wait for other offices has a row of its own, and so has each period that was recorded in hindsight.
+// BreakdownRow compares the working time that a case spent in one step with the step's time budget, and shows who
+// caused any overrun. Repeated visits to a step share one row, unless a timer of the case restarted in between.
+//
+// Two other kinds of period get rows of their own. One is a wait for other offices. The other is a period that was
+// recorded afterwards, such as the time that the application spent on paper before it was entered.
 type BreakdownRow struct {
-	// Step is the name of the state. It is null for a period that was recorded in hindsight.
+	// Step is the name of the state. It is null for a period that was recorded afterwards.
 	Step        *string `json:"step"`
-	UsedSeconds int64   `json:"used_seconds"` // the time of the row's spans
-	// AllowedSeconds is the longest time that any of the visits was given. It is null for a wait for requests, whose
-	// own accounts have the allowances, and for a wait without a time limit.
+	UsedSeconds int64   `json:"used_seconds"` // the working time spent
+	// AllowedSeconds is the time budget, which is the most time that any visit to the step was given. It is null for a
+	// wait without a time limit. It is also null for a wait for requests (child cases sent to other offices), because
+	// each request has its own budgets.
 	AllowedSeconds *int64 `json:"allowed_seconds"`
-	// OverrunSeconds is the time used beyond the allowance. For a wait for requests it is the largest excess of one of
-	// them, but at most UsedSeconds.
+	// OverrunSeconds is the time used beyond the budget. In a wait for requests, it is the largest overrun of any one
+	// request, but at most UsedSeconds.
 	OverrunSeconds int64 `json:"overrun_seconds"`
-	// Charges divide the excess, and add up to it exactly.
+	// Charges divides the overrun among the parties that caused it. The charges add up to the overrun exactly.
 	Charges []Charge `json:"charges"`
 
 	// Title names the row in the reader's language.
 	Title string `json:"-"`
-	// Note says what a reader needs to check the row, if it has more to it than UsedSeconds less AllowedSeconds.
+	// Note explains how the row was calculated, if the overrun is not simply UsedSeconds minus AllowedSeconds.
 	Note string `json:"-"`
-	// Spans are those that add up to UsedSeconds.
+	// Spans lists the intervals that add up to UsedSeconds.
 	Spans []Span `json:"-"`
-	// Requests are those that belong to a wait for requests.
+	// Requests lists the child cases that were waited for, if the row is a wait for requests.
 	Requests []BreakdownRequest `json:"-"`
-	// Ruling has the values with which to begin the form of a ruling on the row: its period and its officer. It is nil
-	// if the caller may rule on none of its time.
+	// Ruling holds initial values, a period and an officer, for the form with which a unit head excuses the row's time
+	// or charges it to a unit. It is nil if the caller may not do so for any of that time.
 	Ruling map[string]string `json:"-"`
 }
 
-// BreakdownRequest is a request, as the row of its parent's wait shows it.
+// BreakdownRequest describes one request that a case sent to another office, as a child case. A time breakdown has a
+// row for each wait for such requests, and the row lists them as BreakdownRequests.
 type BreakdownRequest struct {
-	Title     string         // its number, and the office that was asked
-	Breakdown *TimeBreakdown // nil if the request cannot be read, or is confidential while its parent is not
+	Title string // the request's number and the office that was asked
+	// where the request's own time went; nil if it cannot be read or only the request is confidential
+	Breakdown *TimeBreakdown
 }
 
-// Charge is working time that belongs to a party.
+// Charge is an amount of delay, in working time, that is attributed to one party.
 type Charge struct {
-	Party   Party `json:"party"`   // whose time it is
-	Seconds int64 `json:"seconds"` // how much
+	Party   Party `json:"party"`   // who is responsible for the delay
+	Seconds int64 `json:"seconds"` // the length of the delay
 
-	// Why explains a charge of a row in the reader's language. It is empty elsewhere.
+	// Why explains the charge in the reader's language. It is set only in BreakdownRow.Charges.
 	Why string `json:"-"`
 }
 
-// Share is a party's part of the lateness of a case.
+// Share is the part of a late case's delay that one party caused.
 type Share struct {
 	Charge
-	// Percent is its part of all shares together, from 0 to 100.
+	// Percent is this share as a percentage of all the case's shares, from 0 to 100.
 	Percent float64 `json:"percent"`
 }
 
-// PercentText formats the share to a whole percent: "24%".
+// PercentText returns Percent rounded to a whole number, such as "24%".
 func (s *Share) PercentText() string { return fmt.Sprintf("%.0f%%", math.Round(s.Percent)) }
 
-// Party is whom working time is charged to. A field that does not apply is null.
+// Party identifies who or what is responsible for some of the time spent on a case. Fields that do not apply to its
+// kind are null.
 type Party struct {
-	// Kind is "officer"; "unit", for which its head answers; "outside", a body whose work no journal shows; "excused"
-	// by a ruling; "backlog", the time on paper before adoption; or "procedure", whose limits do not fit its total.
+	// Kind is one of:
+	//
+	//   - "officer": an individual officer.
+	//   - "unit": a unit as a whole, for which its head is responsible.
+	//   - "outside": an outside body whose work is not recorded in any journal.
+	//   - "excused": nobody, because a unit head has excused the time.
+	//   - "backlog": time spent on paper before the district adopted the procedure.
+	//   - "procedure": the procedure itself, because the limits of its steps do not fit within its total time.
 	Kind     string  `json:"kind"`
 	District *string `json:"district"` // the id of the district of an officer or a unit
-	Unit     *string `json:"unit"`     // the id of the unit, or of the officer's unit; null for another district's desk
-	Officer  *string `json:"officer"`  // the id of the officer
-	Agency   *string `json:"agency"`   // the title of an outside body, in the reader's language
-	Request  *string `json:"request"`  // the number of the request through which the charge came
+	// the id of the unit, or of the officer's unit; null if the party is another district's front desk
+	Unit    *string `json:"unit"`
+	Officer *string `json:"officer"` // the id of the officer
+	Agency  *string `json:"agency"`  // the title of an outside body, in the reader's language
+	Request *string `json:"request"` // the number of the child case in which the delay arose
 
 	// Title names the party in the reader's language. An officer's name is followed by their unit.
 	Title string `json:"-"`

@@ -6,15 +6,15 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Due is a due date with its proof.
+// Due is a computed due date, with a day-by-day explanation of how it was counted.
 type Due struct {
-	// Due is the last moment that is on time; null while an open pause stops the count.
+	// Due is the last moment that is on time. It is null if the date is not known until a pause ends.
 	Due *time.Time `json:"due"`
-	// Expires is the first moment that is late, a microsecond after Due; null if that is null.
+	// Expires is the first moment that is late, one microsecond after Due. It is null if Due is null.
 	Expires *time.Time `json:"expires"`
-	// Proof is how the date was counted, day by day.
+	// Proof shows how the date was counted, day by day.
 	Proof *calendar.Proof `json:"proof"`
 }
 
-// NewDue returns the response for a proof.
+// NewDue builds a Due from p, the calendar's day-by-day calculation of a due date.
 func NewDue(p calendar.Proof) Due { return Due{Due: p.Due, Expires: p.Expires, Proof: &p} }

@@ -9,32 +9,36 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// LinkedCase is another case of the same matter.
+// LinkedCase refers to another case in the same case chain. A chain consists of the cases that one application passes
+// through when it is transferred to another district or filed again.
 type LinkedCase struct {
-	// District is the id of the district in which it was opened.
+	// District is the id of the district in which the linked case was opened.
 	District string `json:"district"`
-	// Number is its number. It is "" until a transferred case has arrived, and while its new district cannot be read.
+	// Number is the number of the linked case. It is "" until a transferred case has arrived in its new district, and
+	// while that district cannot be read.
 	Number string `json:"number"`
 	// DistrictTitle is the name of District.
 	DistrictTitle string `json:"-"`
 }
 
-// EarlierCase is a case that was transferred, or that ended without a result and was filed again.
+// EarlierCase is a predecessor of a case. It was transferred to another district, or it ended without a result and the
+// application was filed again.
 type EarlierCase struct {
 	LinkedCase
-	// Outcome says how it ended.
+	// Outcome says how the earlier case ended.
 	Outcome string `json:"outcome"`
-	// Ended is when it ended.
+	// Ended is when the earlier case ended.
 	Ended time.Time `json:"ended"`
 }
 
-// ChainLine is one line in the way of a matter through its cases.
+// ChainLine is one labelled line of text returned by [CaseDetail.Chain].
 type ChainLine struct {
 	Label, Text string
 }
 
-// Chain describes the way of the matter, from its first receipt to where the case was transferred. It is empty if the
-// matter has only this case.
+// Chain describes the other cases of the same application, as lines for display in lang. The lines show when the
+// application was first received, each earlier case, and where this case was transferred to. The result is empty if
+// there is no earlier case and no transfer.
 func (v *CaseDetail) Chain(lang i18n.Lang) (lines []ChainLine) {
 	add := func(label i18n.Text, parts ...string) {
 		lines = append(lines, ChainLine{Label: label.In(lang), Text: strings.Join(parts, ", ")})

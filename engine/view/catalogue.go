@@ -2,49 +2,59 @@ package view
 
 import "github.com/motcua/motcua/engine/calendar"
 
-// Catalogue lists every procedure version in the store.
+// Catalogue lists every published version of every procedure.
 type Catalogue struct {
 	Procedures []CatalogueVersion `json:"procedures"` // one element for each version of each procedure
-	// Missing are the districts that could not be read, and so are not listed under any version.
+	// Missing lists the districts that could not be read, and so do not appear under any version.
 	Missing Missing `json:"missing,omitempty"`
-	// Titles are the names of the districts, by id. Provinces and Departments are the ids of those that keep a standard
-	// for wards, and of the members that are no wards.
+	// Titles maps district ids to names.
+	//
+	// Provinces and Departments hold district ids. A province publishes a shared configuration, called a standard, for
+	// its wards (local districts). A department also follows a standard, but is above the level of a ward.
 	Titles                 map[string]string `json:"-"`
 	Provinces, Departments []string          `json:"-"`
-	// Divisions are the units that provinces give their wards, by their Vietnamese titles. Each is listed with every body
-	// that is bound to it, such as "kinh_te", and then with "".
+	// Divisions lists the units that the provinces' standards define for every ward, so that imported procedures can be
+	// matched to them. Title is the unit's Vietnamese title. Value is a name by which procedures refer to the unit,
+	// such as "kinh_te". A unit appears once for each such name, and then once with an empty Value.
 	Divisions []Choice `json:"-"`
-	// Warnings are the faults of files that were published all the same.
+	// Warnings lists the problems that were found in procedure files but did not prevent their publication.
 	Warnings []string `json:"-"`
 }
 
-// CatalogueVersion is one version, with the districts that use it for new cases.
+// CatalogueVersion describes one published version of a procedure, and lists the districts that use it for new cases.
 type CatalogueVersion struct {
 	VersionRef
-	Title     string   `json:"title"`              // the title of the procedure in this version
-	Sector    string   `json:"sector,omitempty"`   // its field of work; omitted if its file does not say
-	Code      string   `json:"code"`               // its code in the national catalogue; empty if it has none
-	Level     string   `json:"level,omitempty"`    // commune or province; omitted if its file does not say
-	Decision  string   `json:"decision,omitempty"` // the decision that issued it; omitted if its file names none
-	Districts []string `json:"districts"`          // the ids of the districts that open new cases under this version
-	// UnderWay are its pilots, and its adoptions that have yet to start or are going to end. It is omitted if empty.
+	Title string `json:"title"` // the title of the procedure in this version
+	// the area of government work; omitted if the procedure's file does not say
+	Sector string `json:"sector,omitempty"`
+	Code   string `json:"code"` // its code in the national catalogue; empty if it has none
+	// commune, province or ministry; omitted if the procedure's file does not say
+	Level string `json:"level,omitempty"`
+	// the official decision that issued the procedure; omitted if its file names none
+	Decision  string   `json:"decision,omitempty"`
+	Districts []string `json:"districts"` // the ids of the districts that open new cases under this version
+	// UnderWay lists the version's rollouts that are not settled yet: trials in some districts, and rollouts with a
+	// future start or end date. It is omitted if empty.
 	UnderWay []Adoption `json:"under_way,omitempty"`
-	// IsAdopted reports that a district runs the version, or that it has an adoption which has not ended.
+	// IsAdopted reports whether the version is in use, or is scheduled for use, in any district.
 	IsAdopted bool `json:"-"`
-	// IsWithdrawn reports that the version was withdrawn, and that no district runs it. A client that is confined to a
-	// district sees only the withdrawals in that district's register.
+	// IsWithdrawn reports whether the version was withdrawn and no district runs it. A client that is limited to one
+	// district sees only the withdrawals that this district recorded.
 	IsWithdrawn bool `json:"-"`
 }
 
-// Adoption says where and when a standard puts a version in force.
+// Adoption describes the rollout of a version of a procedure: which districts use the version for new cases, and during
+// which period.
 type Adoption struct {
-	Districts []string      `json:"districts,omitempty"` // the ids of the districts; omitted for all wards
-	From      calendar.Date `json:"from,omitzero"`       // the date on which it starts; omitted if it has started
-	Until     calendar.Date `json:"until,omitzero"`      // the date from which it is withdrawn; omitted if there is none
-	IsPilot   bool          `json:"pilot"`               // it gives some wards a higher version than the others have
+	// the ids of the districts; omitted if the rollout covers all the province's wards (local districts)
+	Districts []string      `json:"districts,omitempty"`
+	From      calendar.Date `json:"from,omitzero"`  // the date on which it starts; omitted if it has started
+	Until     calendar.Date `json:"until,omitzero"` // the date from which it is withdrawn; omitted if there is none
+	// whether it is a trial, in which some wards get a newer version than the rest
+	IsPilot bool `json:"pilot"`
 }
 
-// Usual returns, by procedure, the version that most districts run, and of several the highest.
+// Usual maps the name of each procedure to the version that the most districts run. In a tie, the highest version wins.
 func (c Catalogue) Usual() map[string]CatalogueVersion {
 	usual := map[string]CatalogueVersion{}
 	for _, v := range c.Procedures {

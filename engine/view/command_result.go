@@ -5,31 +5,36 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// CommandResult is the result of a command: its entry, and the case right after it. If the command is a retry, the doubt is
-// the current one, and the warning also says whether the case has been voided since.
+// CommandResult is the response to an accepted command. It holds the journal entry that the command wrote, and the case
+// as it was just after that entry.
+//
+// If the command is sent again later, the response still shows the case as it was then. Only the warnings are brought
+// up to date: the case's Caveat is the current one, and Warning says if the case has since been voided.
 type CommandResult struct {
 	Case
-	Command  string  `json:"command"`  // the id of the command, as its entry records it
-	Replayed bool    `json:"replayed"` // whether this was a retry of an accepted command, so that nothing was changed
+	Command  string  `json:"command"`  // the id of the command, as recorded in its entry
+	Replayed bool    `json:"replayed"` // whether this was a retry of an accepted command, which changed nothing
 	Entry    Entry   `json:"entry"`    // the entry that the command wrote into the journal
 	Warning  *string `json:"warning"`  // a warning for the sender of the command, or null
 
-	// Effects say whose excess a ruling or a revocation has changed. They are empty for any other command, and for a retry.
+	// Effects is set if the command made or revoked a ruling, which is a unit head's decision to excuse a delay or to
+	// charge it to a unit. It lists the parties that are now charged with more or less delay. It is empty for a retry.
 	Effects []Effect `json:"-"`
 }
 
-// RefusalDetail explains why a command is not possible, and lists the events that are.
+// RefusalDetail explains why a command was refused, and lists the events that the caller can send instead.
 type RefusalDetail struct {
-	Code   casefile.Code `json:"code"`            // the kind of refusal, for programs
-	Reason string        `json:"reason"`          // why, and what to do instead, in the reader's language
-	Names  []string      `json:"names,omitempty"` // the fields, documents, timers, units or events that it is about
-	// Args are the details from which a program can write its own message. Each code has fixed keys, and a value that does
-	// not apply is empty. It is omitted if the code has none.
+	Code   casefile.Code `json:"code"`   // the kind of refusal, for programs
+	Reason string        `json:"reason"` // why, and what to do instead, in the reader's language
+	// the fields, documents, timers, units or events that the refusal concerns
+	Names []string `json:"names,omitempty"`
+	// Args holds details from which a program can build its own message. Each code has a fixed set of keys, and a value
+	// that does not apply is empty. Args is omitted if the code has no keys.
 	Args    map[string]string `json:"args,omitempty"`
 	Allowed []string          `json:"allowed,omitempty"` // the events that the caller may try now
-	// Since are the entries that were recorded after the caller read the case, if any.
+	// Since lists the entries that were recorded after the caller read the case, if any.
 	Since []Entry `json:"since,omitempty"`
-	// Machine is the procedure that refused, or nil if none was asked. It is shared, and must not
-	// be changed.
+	// Machine is the procedure against which the command was checked, or nil if the command was refused before that
+	// check. It is shared, and must not be modified.
 	Machine *procedure.Machine `json:"-"`
 }

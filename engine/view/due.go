@@ -7,39 +7,40 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// CaseDues explains the due dates of a case, the earliest first.
+// CaseDues lists the due dates of a case, earliest first, and explains how each was counted.
 type CaseDues struct {
 	Case
-	Dues []CaseDue `json:"dues"`  // the running limits or, for an ended case, the last run of each timer
+	Dues []CaseDue `json:"dues"`  // the active timers or, for an ended case, the last run of each case timer
 	AsOf AsOf      `json:"as_of"` // the time and the log positions that the response reflects
 }
 
-// CaseDue is one time limit of a case, with the proof of its date.
+// CaseDue describes one time limit of a case, and explains how its due date was counted.
 type CaseDue struct {
 	Timer
-	// Expires is the first moment that is late, a microsecond after Due. It is null if that is null.
+	// Expires is the first moment that is late, one microsecond after Due. It is null if Due is null.
 	Expires *time.Time `json:"expires"`
 	// Basis lists the legal provisions that set the limit. It is empty for the limit of a step.
 	Basis []string `json:"basis"`
-	// Proof shows how the date was counted. It is null if nothing is counted; then Explanation or
-	// Until says why.
+	// Proof shows how the date was counted, day by day. If it is null, Explanation or Until says why.
 	Proof *calendar.Proof `json:"proof"`
-	// Explanation says why no date can be counted: the procedure gives the limit only in words, or
-	// the calendar ends too soon. Otherwise it is null.
+	// Explanation says why there is no Proof, for example because the procedure gives the limit only in words, or
+	// because the calendar ends too soon. Otherwise it is null.
 	Explanation *string `json:"words"`
-	// Published compares the time that the procedure publishes for the step with the time that this case allows, in the
-	// reader's language. It is omitted unless the limit is a share of the total, or earlier visits have used some of it.
+	// Published is a note, in the reader's language, for a step that may get less time than the procedure states. It
+	// compares the stated time with the time that this case allows. It is present if the step gets a share of the
+	// case's total time, or if earlier visits to the step have used some of its time.
 	Published *string `json:"published,omitempty"`
-	// Until is the name of the field that holds the date, or null if the date is not taken from a
-	// field.
+	// Until is the name of the case's field that holds the due date, or null if the date does not come from a field.
 	Until *string `json:"until"`
-	// District is the district's own tighter date with its proof, or null.
+	// District is the tighter target date that the district sets for itself, with its calculation. It is null if there
+	// is no target.
 	District *Due `json:"district_due"`
-	// Changes are the entries that moved the due date in this run, the oldest first.
+	// Changes lists the entries that affected the due date since the timer last started, oldest first.
 	Changes []DueChange `json:"changes"`
 }
 
-// DueChange is an entry that moved a due date, made it count from an earlier time, or asks for that.
+// DueChange describes a journal entry that affected a due date, for example by extending the limit or backdating its
+// start. It can also describe a request to backdate the start that awaits confirmation.
 type DueChange struct {
 	Entry int64      `json:"entry"` // the sequence number of the entry
 	At    time.Time  `json:"at"`    // when the entry was made

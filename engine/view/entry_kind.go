@@ -2,7 +2,8 @@ package view
 
 import "github.com/motcua/motcua/engine/journal"
 
-// The values of Entry.Kind. cmd/motcua/docs/reference/codes.md says what each records, and which fields it fills.
+// The values of [Entry.Kind]. cmd/motcua/docs/reference/codes.md explains what each kind records and which fields it
+// sets.
 const (
 	EntryOpened              = journal.Opened
 	EntryMoved               = journal.Moved

@@ -10,51 +10,70 @@ import (
 	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
-// Epoch is a break in the history of a district, such as a restore from a backup.
+// Epoch describes one generation of a district's data. A new epoch begins when the database is restored from a backup,
+// fails over or is rolled back, and when the district is relocated to another database. The fields tell an
+// administrator which work may have been lost.
 type Epoch struct {
-	ID       string    `json:"id"`       // a random id, which is the prefix of feed ids
-	District string    `json:"district"` // the id of the district
-	Cause    string    `json:"cause"`    // why it began; a district that has left or joined has lost nothing
-	Since    time.Time `json:"since"`    // what was done after this time may be lost
-	At       time.Time `json:"at"`       // when the epoch began, which is the end of the period of lost work
+	ID       string `json:"id"`       // a random id, which is also the prefix of the ids in the event feed
+	District string `json:"district"` // the id of the district
+	// Cause is why the epoch began:
+	//
+	//   - "restore": the database was restored from a backup.
+	//   - "promotion": a standby server took over, and nothing is known to be missing.
+	//   - "failover": a standby server took over, and lacks some data.
+	//   - "shrunk": a log was found to be shorter than before.
+	//   - "declared": the operator declared a possible loss of data.
+	//   - "left": the district was relocated to another database. No work is lost.
+	//   - "joined": the district arrived from another database. No work is lost.
+	//   - "reopened": the relocation was called off.
+	Cause    string    `json:"cause"`
+	Since    time.Time `json:"since"`    // work that was done after this time may be lost
+	At       time.Time `json:"at"`       // when the epoch began, which ends the period of possible loss
 	Position int64     `json:"position"` // the last position in the district's log that survived
-	// LastNumber is the last case number that survived. It is empty if the district had issued none lately.
+	// LastNumber is the last case number that survived. It is omitted if the district had not issued a number recently.
 	LastNumber string `json:"last_number,omitempty"`
-	// AwaitsApproval reports that the district sends nothing and accepts no token until an administrator approves.
+	// AwaitsApproval reports whether an administrator has yet to confirm that this database is the one in use. Until
+	// then, the district sends no messages and accepts no API tokens.
 	AwaitsApproval bool `json:"awaits_approval,omitempty"`
 
 	Zone calendar.Zone `json:"-"`
 }
 
-// NewEpoch is the event that tells a subscriber or a webhook that a district's history was rolled back.
+// NewEpoch is the event that tells a subscriber or a webhook that a district's history was rolled back, as happens when
+// the database is restored from a backup. Each such rollback begins a new epoch (a generation of the district's data).
+// Events that the receiver got earlier for positions after Position may describe work that no longer exists.
 type NewEpoch struct {
-	ID       string `json:"id"`       // identifies the event; it is the same at every delivery
+	ID       string `json:"id"`       // the id of the event, which is the same if it is delivered again
 	District string `json:"district"` // the id of the district whose log was rolled back
-	Epoch    string `json:"epoch"`    // the id of the epoch, as later events name it
-	// PreviousEpoch is the epoch that this one continues; omitted if there is none. If the receiver's latest epoch is
-	// another, then the two histories may have diverged before Position.
+	Epoch    string `json:"epoch"`    // the id of the new epoch, which later events also carry
+	// PreviousEpoch is the id of the epoch that came before the new one. It is omitted if this is the district's first
+	// rollback. The receiver should compare it with the last epoch that it saw. If the two differ, even events before
+	// Position may be invalid.
 	PreviousEpoch string    `json:"previous_epoch,omitempty"`
-	Cause         string    `json:"cause"`    // why it began, such as restore
+	Cause         string    `json:"cause"`    // why the epoch began, such as "restore"
 	Position      int64     `json:"position"` // the last position in the district's log that has survived
 	At            time.Time `json:"at"`       // when the epoch began
 }
 
-// IsLoss reports whether work may have been lost.
+// IsLoss reports whether work that was done between e.Since and e.At may have been lost. It is false only for the
+// epochs that record a district's relocation from one database to another.
 func (e Epoch) IsLoss() bool { return configlog.Cause(e.Cause).IsLoss() }
 
-// IsDeclared reports whether the operator began the epoch.
+// IsDeclared reports whether the operator began the epoch by hand, either by declaring a possible loss of data or by
+// cancelling the district's relocation to another database.
 func (e Epoch) IsDeclared() bool {
 	return configlog.Cause(e.Cause) == configlog.Declared || e.IsReopened()
 }
 
-// IsReopened reports whether a transfer was cancelled, so that the district is open again in its original
-// database.
+// IsReopened reports whether the epoch began because the district's relocation to another database was cancelled, so
+// that the district is open again in its original database.
 func (e Epoch) IsReopened() bool { return configlog.Cause(e.Cause) == configlog.Reopened }
 
-// HasLeft reports whether the district was closed here, because it moved to another database.
+// HasLeft reports whether the epoch began because the district was relocated to another database. The district is then
+// read-only in this database.
 func (e Epoch) HasLeft() bool { return configlog.Cause(e.Cause) == configlog.Left }
 
-// epochCauses say what happened to the database.
+// epochCauses holds the clause with which [Epoch.Message] begins for each kind of data loss.
 var epochCauses = map[configlog.Cause]i18n.Text{
 	configlog.Restored:   i18n.T("the database was restored from a backup"),
 	configlog.Promoted:   i18n.T("a standby has replaced the database server"),
@@ -63,7 +82,9 @@ var epochCauses = map[configlog.Cause]i18n.Text{
 	configlog.Declared:   i18n.T("the operator has declared a possible loss of data"),
 }
 
-// Message says, as a clause, what happened and which hours may be lost, if any.
+// Message tells an administrator why the epoch began (a restore, a failover or a relocation of the district's data),
+// and which period of work may be lost, if any. The text has no initial capital or full stop, so that it can be part of
+// a sentence.
 func (e Epoch) Message() i18n.Text {
 	since := FormatTime(e.Since, e.Zone)
 	at := FormatTime(e.At, e.Zone)
@@ -72,38 +93,40 @@ func (e Epoch) Message() i18n.Text {
 		return i18n.T("the district was relocated to another database at %s, and is read-only here", at)
 	case e.IsReopened():
 		return i18n.T("the relocation was cancelled, and the district is open here again; any work done in the other database from %s to %s is lost", since, at)
-	case !e.IsLoss(): // besides leaving, the only cause that loses nothing is joining
+	case !e.IsLoss(): // the district has arrived; the only other lossless cause, leaving, is handled above
 		return i18n.T("the district was relocated here from another database at %s", at)
 	}
 
-	// The period that a failover loses may last only seconds, so these times include the seconds.
+	// Show seconds, because a failover may lose only a few seconds of work.
 	const layout = "{date} 15:04:05"
 	lostFrom := e.Zone.Format(e.Since, layout)
 	lostUntil := e.Zone.Format(e.At, layout)
 	cause := epochCauses[configlog.Cause(e.Cause)]
 
 	text := i18n.T("%s; what was done from %s to %s may be lost", cause, lostFrom, lostUntil)
-	// The number tells the office after which case to look for lost ones. It is empty if none was issued lately.
+	// The last surviving number tells the office where to start looking for lost cases.
 	if e.LastNumber == "" {
 		return text
 	}
 	return i18n.T("%v; the last case number that survived is %s", text, e.LastNumber)
 }
 
-// FeedID is a position in a district's log, with the epoch in which it was read. The zero FeedID is
+// FeedID is a cursor in a district's event feed. It pairs a position in the district's log with the [Epoch] in which
+// the position was read, because positions are reused after the database is restored from a backup. The zero FeedID is
 // the beginning of the log.
 type FeedID struct {
-	// Epoch is the id of the district's latest epoch, or "" before the first.
+	// Epoch is the id of the district's latest epoch at the time of reading, or "" if there was no epoch yet.
 	Epoch    string
 	Position int64
 }
 
-// String returns the position, after the epoch and a hyphen if there is one.
+// String formats id as "EPOCH-POSITION", such as "3f9a-120", or as "120" if id.Epoch is empty.
 func (id FeedID) String() string {
 	return textIf(id.Epoch != "", id.Epoch+"-") + strconv.FormatInt(id.Position, 10)
 }
 
-// ParseFeedID is the inverse of [FeedID.String].
+// ParseFeedID parses a cursor of the event feed in the format of [FeedID.String], such as "3f9a-120" or "120". ok is
+// false if text is malformed.
 func ParseFeedID(text string) (id FeedID, ok bool) {
 	digits := text
 	if epoch, rest, found := strings.Cut(text, "-"); found {

@@ -9,82 +9,89 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Form lists the inputs of a command, in the order in which to ask for them. Each answer goes into the command's Input,
-// under the Name of its field. In JSON a form is a flat JSON Schema of that input.
+// Form lists the inputs of a command, in the order in which a user interface should ask for them. The caller puts each
+// value into the command's Input, with the field's Name as the key. In JSON, a form is encoded as a flat JSON Schema of
+// that input.
 type Form []FormField
 
-// The values of FormField.Type, which are those of JSON Schema.
+// Values of [FormField.Type]. They are the type names of JSON Schema.
 const (
 	TypeString  = "string"
 	TypeInteger = "integer"
 	TypeNumber  = "number"
 	TypeBoolean = "boolean"
-	TypeArray   = "array" // of strings
+	TypeArray   = "array" // the elements are always strings
 )
 
-// The values of FormField.Format, which are those of JSON Schema.
+// Values of [FormField.Format]. They are the format names of JSON Schema.
 const (
 	DateFormat     = "date"
-	DateTimeFormat = "date-time" // a command may also give the district's local time, without an offset
+	DateTimeFormat = "date-time" // a command also accepts the district's local time without an offset
 )
 
-// FormField is one input of a form. A limit that does not apply is zero.
+// FormField describes one input of a [Form]: its label, its type and the values that it accepts. A constraint that does
+// not apply has its zero value.
 type FormField struct {
-	Name     string // its key in the command's Input
-	Title    string // its label, in the reader's language
-	Help     string // what the procedure says about filling it in
+	Name     string // the key of the value in the command's Input
+	Title    string // the label, in the reader's language
+	Help     string // instructions for filling in the field, or ""
 	Type     string // one of the constants from TypeString to TypeArray
 	Format   string // DateFormat, DateTimeFormat or ""
-	Required bool   // whether the command is refused without it
+	Required bool   // whether the command is refused without a value
 
-	// Choices, if there are any, are the only values that are accepted. For an array they are those of an element.
+	// Choices, unless empty, lists the only values that are accepted. For an array, Choices applies to each element.
 	Choices []Choice
-	// Min and Max are inclusive bounds, written like the value. A schema has only those of a number, and describes those
-	// of a date, a time or an extension in words.
+	// Min and Max are inclusive bounds, in the same format as the value. JSON Schema can express only the bounds of a
+	// number, so the JSON encoding states other bounds, such as dates, in the field's description.
 	Min, Max string
-	// MinLength and MaxLength bound the characters of a text, or of each element of an array.
+	// MinLength and MaxLength limit the number of characters in a string, or in each element of an array.
 	MinLength, MaxLength int
-	// Pattern is a regular expression for a text, anchored at both ends.
+	// Pattern is a regular expression that a string must match. It is anchored at both ends.
 	Pattern string
-	// MaxItems bounds the elements of an array.
+	// MaxItems is the maximum number of elements in an array.
 	MaxItems int
-	// Accept lists the media types of a document's files. It binds applicants, and not officers.
+	// Accept lists the media types that are allowed for a document's files. It is enforced for applicants, but not for
+	// officers.
 	Accept []string
-	// MaxBytes bounds the size of each file of a document. It binds applicants, and not officers.
+	// MaxBytes is the maximum size of each file of a document. It is enforced for applicants, but not for officers.
 	MaxBytes int64
-	// IsRequiredForPost reports that this is the address, and that a command which chooses the post must give it.
+	// IsRequiredForPost marks the address field, which becomes required if the applicant chooses to get the result by
+	// post.
 	IsRequiredForPost bool
 
-	// JSON Schema has no keywords for the following, so they are zero in a form that was read from JSON.
+	// JSON Schema has no keywords for the remaining fields, so they are zero in a form that was decoded from JSON.
 
-	// Limits says in a sentence which bounds, and which limits on files, bind the person who fills the form in.
+	// Limits states the constraints in a sentence for the person who fills in the form, such as "At most 200
+	// characters."
 	Limits string
-	// ValueType is the type of a value in the procedure's terms. It is "" for any other input.
+	// ValueType is the type that the procedure declares for a data field. It is "" for other inputs, such as documents.
 	ValueType procedure.Type
-	// Unit is the currency of an amount of money, if that is known and the title does not name it.
+	// Unit is the currency of an amount of money. It is "" if the currency is unknown, or if Title already names it.
 	Unit string
-	// IsLong reports that the text may have several lines, as a reason does.
+	// IsLong reports whether the text may have several lines, as the reason for an action may.
 	IsLong bool
-	// IsConditional reports that other answers decide whether the field is required or refused. Ask for the form again
-	// with those answers.
+	// IsConditional reports whether this field can become required or forbidden, depending on the values of other
+	// fields. To find out which, request the form again with those values filled in.
 	IsConditional bool
-	// IsGiven reports that the draft of the command already fills the field in.
+	// IsGiven reports whether the caller already supplied a value for this field when requesting the form.
 	IsGiven bool
-	// IsAwaited reports that this is a document that the applicant was asked for and has not supplied yet.
+	// IsAwaited reports whether the field is a document that the applicant was asked for and has not supplied yet.
 	IsAwaited bool
-	// NeedsFile reports that the move issues this document, which therefore cannot be received on paper.
+	// NeedsFile reports whether the document must be uploaded and cannot be recorded as received on paper, as when the
+	// transition issues the document.
 	NeedsFile bool
-	// Granted is the extension that a correction would replace, in the reader's language.
+	// Granted is set only in the form that corrects an earlier extension of a time limit. It is the amount of that
+	// extension, in the reader's language.
 	Granted string
 }
 
-// Choice is a possible value of a field.
+// Choice is one of the values that a form field accepts, with its label.
 type Choice struct {
-	Value string `json:"value"` // what to send in the command
-	Title string `json:"title"` // what to show to people
+	Value string `json:"value"` // the value to send in the command
+	Title string `json:"title"` // the label to display
 }
 
-// Field returns the field with a name, or nil.
+// Field returns a pointer to the field of f with the given name, or nil if there is no such field.
 func (f Form) Field(name string) *FormField {
 	if i := slices.IndexFunc(f, func(field FormField) bool { return field.Name == name }); i >= 0 {
 		return &f[i]
@@ -92,10 +99,10 @@ func (f Form) Field(name string) *FormField {
 	return nil
 }
 
-// IsDocument reports whether the field takes the ids of uploaded files.
+// IsDocument reports whether the field is a document, whose value is a list of the ids of uploaded files.
 func (f FormField) IsDocument() bool { return len(f.Accept) > 0 }
 
-// MarshalJSON writes the form as a [FormSchema].
+// MarshalJSON encodes the form as a JSON Schema of the command's input. [FormSchema] describes the format.
 func (f Form) MarshalJSON() ([]byte, error) {
 	schema := FormSchema{Type: "object", Required: []string{}}
 	for i := range f {
@@ -111,12 +118,14 @@ func (f Form) MarshalJSON() ([]byte, error) {
 	return json.Marshal(schema)
 }
 
-// requiring returns the schema of an input that has a key, with a value that matches a schema.
+// requiring returns a JSON Schema for an object that must have the property key, whose value must match the schema
+// value.
 func requiring(key string, value any) map[string]any {
 	return map[string]any{"properties": map[string]any{key: value}, "required": []string{key}}
 }
 
-// notEmpty returns a schema that refuses an empty text in the field, because that counts as absent.
+// notEmpty returns a JSON Schema that checks the field's type and rejects the empty string. A required field needs this
+// check, because JSON Schema's "required" accepts an empty string, whereas the engine treats it as a missing value.
 func (f *FormField) notEmpty() FormProperty {
 	property := FormProperty{Type: f.Type}
 	if f.Type == TypeString {
@@ -125,7 +134,7 @@ func (f *FormField) notEmpty() FormProperty {
 	return property
 }
 
-// property returns the schema of the field.
+// property converts f to the JSON Schema that describes the field when its form is encoded as JSON.
 func (f *FormField) property() FormProperty {
 	property := FormProperty{Key: f.Name, Title: f.Title, Description: f.Help, Type: f.Type, Format: f.Format}
 
@@ -134,18 +143,18 @@ func (f *FormField) property() FormProperty {
 	case isNumber:
 		property.Minimum = json.Number(f.Min)
 		property.Maximum = json.Number(f.Max)
-	case f.Min != "" || f.Max != "": // a date, a time or an extension, whose bounds a schema can give only in words
+	case f.Min != "" || f.Max != "": // JSON Schema has no keywords for the bounds of a date, time or extension
 		property.Description = strings.TrimSpace(f.Help + " " + f.Limits)
 	}
 
-	value := &property // what the choices and the limits of a text apply to
+	value := &property // the schema that gets the choices and string limits; for an array, that of its elements
 	if f.Type == TypeArray {
 		value = &FormProperty{Type: TypeString}
 		property.Items = value
 		property.MaxItems = f.MaxItems
-		property.UniqueItems = len(f.Choices) > 0 // a renderer then draws the choices as check boxes
+		property.UniqueItems = len(f.Choices) > 0 // makes form renderers draw the choices as check boxes
 	}
-	if f.Type == TypeArray && f.Required { // an empty list counts as absent
+	if f.Type == TypeArray && f.Required { // the engine treats an empty list as a missing value
 		property.MinItems = 1
 	}
 	if f.IsDocument() {
@@ -161,7 +170,8 @@ func (f *FormField) property() FormProperty {
 	return property
 }
 
-// typedValue returns the value of a choice as JSON writes it for a field of that type.
+// typedValue converts text, the value of a [Choice], to the Go value that encodes as fieldType in JSON. For example,
+// "true" becomes the bool true for TypeBoolean, and "12" becomes a json.Number for TypeInteger.
 func typedValue(fieldType, text string) any {
 	switch fieldType {
 	case TypeBoolean:
@@ -172,7 +182,8 @@ func typedValue(fieldType, text string) any {
 	return text
 }
 
-// UnmarshalJSON reads a [FormSchema].
+// UnmarshalJSON decodes a form from the JSON Schema that [Form.MarshalJSON] writes. It preserves the order of the
+// fields. Details that JSON Schema cannot express, such as [FormField.Limits], are left zero.
 func (f *Form) UnmarshalJSON(data []byte) error {
 	var schema FormSchema
 	if err := json.Unmarshal(data, &schema); err != nil {
@@ -187,10 +198,11 @@ func (f *Form) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// fieldOf returns the field that a property describes. What [FormField.property] has no keyword for is not restored.
+// fieldOf converts one property of a form's JSON Schema back to a FormField. It is the inverse of [FormField.property],
+// except that details which the schema does not contain are left zero.
 func fieldOf(property *FormProperty, isRequired bool) FormField {
 	value := property
-	if property.Items != nil { // an array, whose choices and limits of a text are those of its elements
+	if property.Items != nil { // an array has its choices and string limits on its elements
 		value = property.Items
 	}
 

@@ -7,34 +7,35 @@ import (
 	"slices"
 )
 
-// The types of this file are the JSON in which a form is sent. They declare the few keywords that forms use. A Go
-// program does not need them, because a Form writes and reads this JSON by itself.
+// The types in this file define the JSON encoding of a Form. They cover only the JSON Schema keywords that forms use.
+// Go programs do not need them, because Form implements json.Marshaler and json.Unmarshaler.
 
-// FormSchema is a form, as a flat JSON Schema 2020-12 of a command's input. It names no dialect, because that breaks
-// the default validator of common renderers.
+// FormSchema is the JSON encoding of a form: a flat JSON Schema (draft 2020-12) that describes a command's input. It
+// has no "$schema" keyword, because that keyword breaks the default validator of common form renderers.
 type FormSchema struct {
 	// Type is always "object".
 	Type string `json:"type"`
-	// Properties has a field for each key of the input, in the order in which to ask.
+	// Properties describes each key of the input, in the order in which to ask for the values.
 	Properties FormProperties `json:"properties"`
-	// Required lists the keys that must be given. An answer can make others required; the refusal then lists them as
-	// missing.
+	// Required lists the keys that must be given. The value of one field can make further keys required; if the command
+	// lacks those keys, its refusal lists them as missing.
 	Required []string `json:"required"`
-	// AdditionalProperties is always false: any other key is refused.
+	// AdditionalProperties is always false, because a command with an unknown key is refused.
 	AdditionalProperties bool `json:"additionalProperties"`
-	// If is a schema that matches an input which has the result posted. It is omitted unless that requires an address.
+	// If is a schema that matches an input in which the applicant chooses to get the result by post. It is omitted
+	// unless that choice makes the address required.
 	If map[string]any `json:"if,omitempty"`
-	// Then is the schema that requires the address of such an input.
+	// Then is the schema that requires an address when If matches.
 	Then map[string]any `json:"then,omitempty"`
 }
 
-// FormProperty is one field of a form. A keyword that does not apply is omitted.
+// FormProperty is the JSON Schema of one field of a form. Keywords that do not apply are omitted.
 type FormProperty struct {
-	// Key is the name of the property in its schema.
+	// Key is the field's name, under which the property appears in FormSchema.Properties.
 	Key string `json:"-"`
 	// Title is the label, in the reader's language.
 	Title string `json:"title,omitempty"`
-	// Description helps to fill the field in.
+	// Description gives instructions for filling in the field.
 	Description string `json:"description,omitempty"`
 	// Type is "string", "integer", "number", "boolean" or "array".
 	Type string `json:"type"`
@@ -42,48 +43,50 @@ type FormProperty struct {
 	Format string `json:"format,omitempty"`
 	// OneOf lists the only values that are accepted.
 	OneOf []FormChoice `json:"oneOf,omitempty"`
-	// Minimum is the least number allowed.
+	// Minimum is the smallest number allowed.
 	Minimum json.Number `json:"minimum,omitempty"`
-	// Maximum is the greatest number allowed.
+	// Maximum is the largest number allowed.
 	Maximum json.Number `json:"maximum,omitempty"`
-	// MinLength is the least number of characters.
+	// MinLength is the minimum number of characters.
 	MinLength int `json:"minLength,omitempty"`
-	// MaxLength is the greatest number of characters.
+	// MaxLength is the maximum number of characters.
 	MaxLength int `json:"maxLength,omitempty"`
-	// Pattern is a regular expression that is anchored at both ends.
+	// Pattern is a regular expression that the string must match. It is anchored at both ends.
 	Pattern string `json:"pattern,omitempty"`
-	// Items describes each element of an array, which is always a string.
+	// Items is the schema of an array's elements, which are always strings.
 	Items *FormProperty `json:"items,omitempty"`
 	// MinItems is 1 for a required array.
 	MinItems int `json:"minItems,omitempty"`
-	// MaxItems is the greatest number of elements.
+	// MaxItems is the maximum number of elements.
 	MaxItems int `json:"maxItems,omitempty"`
-	// UniqueItems is set for an array of choices, which a renderer then draws as check boxes.
+	// UniqueItems is true for an array of choices, so that form renderers draw the choices as check boxes.
 	UniqueItems bool `json:"uniqueItems,omitempty"`
-	// Upload marks a document, whose elements are the ids of uploaded files.
+	// Upload is present if the field is a document. The field's value is then an array of the ids of uploaded files.
 	Upload *FormUpload `json:"x-upload,omitempty"`
 }
 
-// FormChoice is one of the values that a field accepts.
+// FormChoice is one of the values that a form field accepts, as an element of the JSON Schema keyword "oneOf".
 type FormChoice struct {
-	// Const is the value to send. It has the type of its field.
+	// Const is the value to send. Its JSON type is the type of the field.
 	Const any `json:"const"`
-	// Title is what to show to people.
+	// Title is the label to display.
 	Title string `json:"title"`
 }
 
-// FormUpload has the limits for each file of a document. They bind applicants, and not officers.
+// FormUpload gives the limits on each file that is uploaded for a document in a form. The limits are enforced for
+// applicants, but not for officers.
 type FormUpload struct {
-	// Types are the accepted media types. A file's type is read from its bytes.
+	// Types lists the accepted media types. A file's type is detected from its content.
 	Types []string `json:"types"`
-	// MaxBytes is the greatest size of a file.
+	// MaxBytes is the maximum size of a file, in bytes.
 	MaxBytes int64 `json:"max_bytes"`
 }
 
-// FormProperties are the fields of a form in their order. In JSON they are the members of an object.
+// FormProperties lists the fields of a form in order. It is encoded as a JSON object whose members are in that order.
 type FormProperties []FormProperty
 
-// MarshalJSON implements [json.Marshaler].
+// MarshalJSON encodes list as a JSON object with one member for each property, named by its Key. Unlike the encoding of
+// a map, it preserves the order of the properties.
 func (list FormProperties) MarshalJSON() ([]byte, error) {
 	members := make([][]byte, len(list))
 	for i := range list {
@@ -100,9 +103,10 @@ func (list FormProperties) MarshalJSON() ([]byte, error) {
 	return slices.Concat([]byte("{"), bytes.Join(members, []byte(",")), []byte("}")), nil
 }
 
-// UnmarshalJSON implements [json.Unmarshaler]. A FormChoice.Const that is a number becomes a [json.Number].
+// UnmarshalJSON decodes a JSON object into list, with one property for each member, in the order of the input. A
+// numeric [FormChoice.Const] is decoded as a [json.Number].
 func (list *FormProperties) UnmarshalJSON(data []byte) error {
-	// The object is read token by token, because a map would lose the order of the fields.
+	// Read token by token, because decoding into a map would lose the order of the fields.
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
 	opening, err := decoder.Token()

@@ -2,75 +2,86 @@ package view
 
 import "time"
 
-// Migration is the result of moving the open cases of a procedure from one version to another. The
-// totals count all cases, unless IsUncounted. Cases names only those that the caller may see.
+// Migration reports the result of moving the open cases of a procedure from one version to another. The totals count
+// every case, unless IsUncounted is true. Cases lists only the cases that the caller may see.
 type Migration struct {
 	Procedure string `json:"procedure"` // the name of the procedure
-	Title     string `json:"title"`     // its title
-	From      int    `json:"from"`      // the version that the cases leave
-	To        int    `json:"to"`        // the version that they go to
-	DryRun    bool   `json:"dry_run"`   // whether nothing was recorded, so that it says what would happen
+	Title     string `json:"title"`     // the title of the procedure
+	From      int    `json:"from"`      // the old version
+	To        int    `json:"to"`        // the new version
+	DryRun    bool   `json:"dry_run"`   // whether this is only a preview, and nothing was changed
 	Migrated  int    `json:"migrated"`  // how many cases go to the new version
 	Later     int    `json:"later"`     // how many migrated cases get more time
-	Stayed    int    `json:"stayed"`    // how many stay on the old version
-	// IsUncounted reports that the procedure is confidential, and that the totals leave out the cases that the caller may
-	// not see. Those cases still migrate.
+	Stayed    int    `json:"stayed"`    // how many cases stay on the old version
+	// IsUncounted reports whether the totals leave out the cases that the caller may not see. It is true for a
+	// confidential procedure, so that the totals do not reveal hidden cases. Those cases are migrated all the same.
 	IsUncounted bool `json:"uncounted"`
-	// Waived are the steps that migrating cases no longer pass as the old version required.
+	// Waived lists the steps that the old version required, but that migrated cases will skip.
 	Waived []WaivedStep `json:"waived"`
-	// Reasons are why cases stay, the most frequent reason first.
+	// Reasons lists why cases stay on the old version, the most frequent reason first.
 	Reasons []MigrationReason `json:"reasons"`
-	// Advice is what can be done with the cases that stay; omitted if none does.
+	// Advice suggests what to do with the cases that stay on the old version. It is omitted if no case stays.
 	Advice string `json:"advice,omitempty"`
-	// Cases are by district and number.
+	// Cases gives the result for each case, sorted by district and case number.
 	Cases []MigrationCase `json:"cases"`
-	// Missing are the districts that could not be read, and were left as they are.
+	// Missing lists the districts that could not be read. Their cases were not migrated.
 	Missing Missing `json:"missing,omitempty"`
 }
 
-// WaivedStep counts the cases that lose one step by a migration.
+// WaivedStep counts the cases that skip one step of a procedure because they were migrated to another version.
 type WaivedStep struct {
 	State string `json:"state"` // the name of the step in the old version
-	Title string `json:"title"` // its title
-	Cases int    `json:"cases"` // how many
+	Title string `json:"title"` // the title of the step
+	Cases int    `json:"cases"` // how many cases skip the step
 }
 
-// MigrationReason counts the cases that stay on their version for one reason.
+// MigrationReason is one reason why cases could not be migrated to another version of their procedure, with the number
+// of cases affected.
 type MigrationReason struct {
-	// Code is the obstacle of the refusal not_migrated, such as "open_child", or else the code of the refusal.
+	// Code identifies the reason for programs, such as "open_child". It comes from the error with which the case's
+	// migration was refused. For the general error "not_migrated", it is the more specific "obstacle" argument. For any
+	// other error, it is the error's code.
 	Code   string `json:"code"`
-	Reason string `json:"reason"` // in a sentence
-	Cases  int    `json:"cases"`  // how many
+	Reason string `json:"reason"` // the reason, in a sentence
+	Cases  int    `json:"cases"`  // how many cases have this reason
 }
 
-// MigrationCase is what a migration does to one case.
+// MigrationCase is the result for one case when a procedure's open cases are migrated to another version.
 type MigrationCase struct {
-	ID         string     `json:"id"`          // the id of the case
-	Number     string     `json:"number"`      // its public case number
-	District   string     `json:"district"`    // the id of the district whose log has it
-	State      string     `json:"state"`       // the name of its state in the old version
-	StateTitle string     `json:"state_title"` // the title of that state
-	Assignee   *Assignee  `json:"assignee"`    // who holds it, which does not change
-	AnyOverdue bool       `json:"overdue"`     // whether an office is late, which does not change
-	Migrated   bool       `json:"migrated"`    // whether it goes to the new version
-	DueBefore  *time.Time `json:"due_before"`  // its earliest running due date under the old version; null if it has none
-	DueAfter   *time.Time `json:"due_after"`   // its earliest running due date under the new version
-	Reason     *string    `json:"reason"`      // why it stays; null if it migrates
-	// Code is the code of Reason, as in the migration's reasons. It is omitted if the case migrates.
+	ID         string    `json:"id"`          // the id of the case
+	Number     string    `json:"number"`      // the public case number
+	District   string    `json:"district"`    // the id of the district that stores the case
+	State      string    `json:"state"`       // the name of the case's state in the old version
+	StateTitle string    `json:"state_title"` // the title of that state
+	Assignee   *Assignee `json:"assignee"`    // who must act next; a migration does not change this
+	// AnyOverdue reports whether an office has missed a time limit of the case. A migration does not change this.
+	AnyOverdue bool `json:"overdue"`
+	Migrated   bool `json:"migrated"` // whether the case goes to the new version
+	// DueBefore is the earliest due date of the running timers under the old version, ignoring targets that the
+	// district set for itself. It is null if there is no such date.
+	DueBefore *time.Time `json:"due_before"`
+	// DueAfter is like DueBefore, but after the migration. It equals DueBefore if the case stays on the old version.
+	DueAfter *time.Time `json:"due_after"`
+	Reason   *string    `json:"reason"` // why the case stays on the old version; null if it migrates
+	// Code identifies Reason for programs, such as "open_child". It is omitted if the case migrates.
 	Code string `json:"code,omitempty"`
-	// Dues says in words how each running limit moves or, if none moves, what the due date remains.
+	// Dues describes in words each time limit that changes. If no limit changes, it has one element with the due date
+	// that the case keeps.
 	Dues []string `json:"dues"`
 	// ResultOverdue reports whether the case is past the applicant's due date.
 	ResultOverdue bool `json:"-"`
 }
 
-// VersionChange is the part of an entry that moved its case to another version of the procedure.
+// VersionChange holds the details of a journal entry that migrated a case to another version of its procedure.
 type VersionChange struct {
-	From      int    `json:"from"`         // the version before
-	To        int    `json:"to"`           // the version from this entry on
-	RulesHash string `json:"rules_hash"`   // the SHA-256, in hexadecimal, of that version's rules
-	By        string `json:"by,omitempty"` // the administrator's id, or "district:id"; omitted for the operator
-	// States maps old states to their new names, or to "" for a step that may be waived.
+	From      int    `json:"from"`       // the old version
+	To        int    `json:"to"`         // the new version, which applies from this entry on
+	RulesHash string `json:"rules_hash"` // the SHA-256 of the new version's rules, in hexadecimal
+	// By is the id of the administrator who migrated the case, or "district:id" for an administrator of another
+	// district. It is omitted if the operator of the server migrated the case.
+	By string `json:"by,omitempty"`
+	// States maps the names of states in the old version to their names in the new version. An empty new name means
+	// that cases may skip the old step.
 	States map[string]string `json:"states,omitempty"`
-	Waived []string          `json:"waived,omitempty"` // the steps of the old version that were waived for this case
+	Waived []string          `json:"waived,omitempty"` // the steps of the old version that this case skips
 }

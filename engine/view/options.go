@@ -6,72 +6,95 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Option is a command that can be tried now.
+// Option describes one command that a user interface can offer for a case: its title, its form, and whether the caller
+// may send it now.
 type Option struct {
-	// Event is the event to name in the command.
+	// Event is the event name to put in the command.
 	Event string `json:"event"`
-	// Title is what the action is called, in the reader's language.
+	// Title is the label of the action, in the reader's language.
 	Title string `json:"title"`
-	// Builtin reports whether it is a command that every case has, such as "claim", and not a move of the procedure.
+	// Builtin reports whether the command is one that every case has, such as "claim", and not a transition that the
+	// procedure declares.
 	Builtin bool `json:"builtin"`
-	// By lists who may do it: roles of the procedure, or "holder", "applicant", "parent", "program", "head" (of
-	// the holding unit), "officer" (any of the procedure), "maker" (of the last move), "receiver"
-	// (the unit that received the case), "leader" (a head of or above a unit that held it), "reader" (of a
-	// confidential case or, if all are gone or on leave, an auditor) or "respondent" (whom a finding concerns, or who
-	// was asked to explain).
+	// By lists who may send the command. Each element is a role of the procedure, or one of these:
+	//
+	//   - "holder": the assignee.
+	//   - "applicant": the applicant.
+	//   - "parent": the parent case.
+	//   - "program": an external program.
+	//   - "head": the head of the assigned unit.
+	//   - "officer": any officer of the procedure.
+	//   - "maker": whoever made the last transition.
+	//   - "receiver": the unit that received the case.
+	//   - "leader": the head of a unit that has had the case, or of a unit above it.
+	//   - "reader": a person with access to a confidential case. If all of them have left or are on leave, it is an
+	//     auditor.
+	//   - "respondent": a person who is named in a finding or was asked for an explanation.
 	By []string `json:"by"`
 	// ByTitles describes each element of By in words.
 	ByTitles []string `json:"by_titles"`
-	// For is whom the caller would act for: an officer's id or "applicant". It is null if they would
-	// act for themselves.
+	// For is the person on whose behalf the caller would act: an officer's id, or "applicant". It is null if the caller
+	// would act for themselves.
 	For *string `json:"for"`
-	// Form describes its input, given the values filled in so far.
+	// Form describes the command's inputs, given the values that are filled in so far.
 	Form Form `json:"form"`
-	// Possible reports whether the caller can do it, once all required fields are given.
+	// Possible reports whether the caller can send the command, provided that all required fields are filled in.
 	Possible bool `json:"possible"`
-	// Refusal says why it is not possible. It is null if it is.
+	// Refusal says why the command is not possible. It is null if Possible is true.
 	Refusal *RefusalDetail `json:"refusal"`
-	// Preview says what a correction would do. It is given once nothing but the reason is missing,
-	// for the confirmation of one that is pending, and for declining an earlier receipt. For a ruling, it is given once
-	// the form is complete.
+	// Preview shows what the command would change, once enough of the form is filled in. It is included for these
+	// commands:
+	//
+	//   - A correction, once every input except the reason is filled in.
+	//   - A ruling (a head's decision on who caused a delay), once the form is complete.
+	//   - Confirming a pending correction.
+	//   - Declining a request to backdate the time of receipt.
 	Preview *Preview `json:"preview,omitempty"`
 
-	// Onward reports that it leads towards the result: it does not send the case back, ask for missing documents, or set
-	// out to end the case without a result. Once a refusal is proposed, it leads towards that. The first such option is
-	// the usual one.
+	// Onward reports whether the transition leads towards the result. It is false for a transition that sends the case
+	// back, asks for missing documents, or heads for an ending without a result. Once a refusal has been proposed, the
+	// transitions towards that refusal count as onward. The first onward option is the usual next action.
 	Onward bool `json:"onward"`
-	// Ends are the titles of the final states without a result to which it leads. It is omitted
-	// if the case may stay open or get a result.
+	// Ends lists the titles of the final states to which the transition leads, if the transition is certain to end the
+	// case without a result. Otherwise it is omitted. Use it to warn the user first.
 	Ends []string `json:"ends,omitempty"`
-	// Reason is the reason with which a refusal was proposed, if this move issues that refusal. It is omitted
-	// otherwise, and unless the response has the case's reasons. Once it is signed, the slip and the applicant get this
-	// reason, whichever one the clerk enters.
+	// Reason is set if this transition issues a refusal that an officer proposed earlier, and is the reason that the
+	// officer gave. It is omitted if the response leaves out the case's reasons. Once the refusal has been signed, this
+	// is the reason that is printed for the applicant, even if the clerk enters another.
 	Reason string `json:"proposed_reason,omitempty"`
-	// AskedBefore is the entry that first asked for missing documents, if this move would ask again, and otherwise
-	// omitted. The national portal counts a second request as late.
+	// AskedBefore is the sequence number of the entry that first asked the applicant for missing documents. It is
+	// omitted unless this transition would ask again. Viet Nam's national portal counts a case with a second such
+	// request as late.
 	AskedBefore int64 `json:"asked_before,omitempty"`
-	// IsSpent reports that nobody can make the move any more. It is listed to say why.
+	// IsSpent reports whether the command is no longer available to anyone, as when a transition has been made as often
+	// as the procedure allows. The option is listed only so that the user can see why.
 	IsSpent bool `json:"spent,omitempty"`
-	// IsApology reports that the move issues an apology with a new date.
+	// IsApology reports whether the transition issues an apology for a delay, which promises the applicant a new date.
 	IsApology bool `json:"apology,omitempty"`
 }
 
-// Options lists the commands for a case, or for opening one.
+// Options lists the commands that can be offered for an existing case, or for opening a new case.
 type Options struct {
-	Options []Option `json:"options"`          // the moves that lead onward first, built-in commands last
-	ETag    string   `json:"etag,omitempty"`   // names the state of the case that has these options; omitted for an opening
-	Caveat  string   `json:"caveat,omitempty"` // the case's doubt, as in the case itself; omitted if there is none
-	AsOf    AsOf     `json:"as_of"`            // the time and the log positions that the response reflects
+	Options []Option `json:"options"` // transitions towards the result come first, and built-in commands last
+	// ETag identifies the revision of the case for which the options were computed. It is omitted for a case that is
+	// not opened yet.
+	ETag string `json:"etag,omitempty"`
+	// Caveat is the same as the case's own caveat: a warning that the case may be out of date or depends on something
+	// that was undone. It is omitted if there is no such warning.
+	Caveat string `json:"caveat,omitempty"`
+	AsOf   AsOf   `json:"as_of"` // the time and the log positions that the response reflects
 
-	// Case is the id of the case, or "" for an opening.
+	// Case is the id of the case, or "" for a case that is not opened yet.
 	Case string `json:"-"`
-	// Version is the version of the procedure that the case has, or would get.
+	// Version is the version of the procedure that the case has, or would get if it were opened now.
 	Version int `json:"-"`
-	// ResultDue is the due date that the receipt of an opening would show if the case were accepted now. It is nil if
-	// there is none, if it depends on a value that is not filled in yet, or if the case was received earlier.
+	// ResultDue lets the front desk quote a due date before opening a case. It is the date that the receipt would show
+	// if the case were opened and accepted now. It is nil for an existing case, for a backdated application, and if the
+	// date does not exist or depends on a value that is not filled in yet.
 	ResultDue *time.Time `json:"-"`
-	// IsEnded reports that the case has ended, so that only corrections and answers are left.
+	// IsEnded reports whether the case has ended, so that only built-in commands such as corrections and explanations
+	// are still possible.
 	IsEnded bool `json:"-"`
-	// Zone is the district's local time, in which the text shows times.
+	// Zone is the district's time zone, for displaying times.
 	Zone calendar.Zone `json:"-"`
 }

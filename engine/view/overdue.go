@@ -6,19 +6,22 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// OverdueCase is an overdue case.
+// OverdueCase describes a case that has missed a time limit: which limit it missed, when, and who caused the delay.
 type OverdueCase struct {
 	Case
-	// Limit is the timer, or "visit", that expired first among those still overdue.
+	// Limit is the name of the timer that expired first, among the timers that are still overdue. The step timer has
+	// the name "visit".
 	Limit       string    `json:"limit"`
-	LimitTitle  string    `json:"limit_title"`  // the title of that limit
-	PassedAt    time.Time `json:"passed_at"`    // when it expired
-	LateMinutes int64     `json:"late_minutes"` // the working time since then, in minutes
-	// Shares divide the lateness of the case, the largest first. A case that is late only in a step has none.
+	LimitTitle  string    `json:"limit_title"`  // the title of that timer
+	PassedAt    time.Time `json:"passed_at"`    // when that timer expired
+	LateMinutes int64     `json:"late_minutes"` // the working time since PassedAt, in minutes
+	// Shares lists how much of the case's lateness each party caused, largest first. It is empty if the case has missed
+	// only the time limit of a step.
 	Shares []Share `json:"shares"`
 
-	// Awaited names the offices that have yet to answer, if the case waits for its requests.
+	// Awaited names the offices that have yet to answer, if the case is waiting for requests that it sent to other
+	// offices.
 	Awaited []string `json:"-"`
-	// Calendar is the district's.
+	// Calendar is the working calendar of the case's district.
 	Calendar *calendar.Calendar `json:"-"`
 }

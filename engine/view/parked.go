@@ -2,17 +2,21 @@ package view
 
 import "time"
 
-// Parked is a case whose entry a subscription, a worker or a webhook has failed to handle. The case's later entries
-// wait for that entry, unless it was permanently rejected and is a dead letter.
+// Parked describes a failed delivery: a journal entry that a subscription, a task worker or a webhook could not handle.
+// The entry is retried, and the later entries of the same case are held back until it succeeds. An entry that was
+// permanently rejected is a dead letter, which is not retried automatically and does not hold back later entries.
 type Parked struct {
-	// Subscription is the name of the subscription; "task:NAME" for a worker, "webhook:ID" for a webhook.
-	Subscription string    `json:"subscription"`
-	District     string    `json:"district"` // the id of the district whose log has the case
-	Case         string    `json:"case"`     // the id of the case; all zeros if the event is of an epoch
-	Seq          int64     `json:"seq"`      // the sequence number of the entry
-	Attempts     int       `json:"attempts"` // how often it has failed
-	Since        time.Time `json:"since"`    // when it first failed
-	// NextTry is when the entry is retried; in the past if the retry is due, and omitted for a dead letter.
+	// Subscription is the name of the subscription. It is "task:NAME" for a worker, and "webhook:ID" for a webhook.
+	Subscription string `json:"subscription"`
+	District     string `json:"district"` // the id of the district that stores the case
+	// Case is the id of the case. It is all zeros if the failed event announces a new epoch (a rollback of the
+	// database) and so has no case.
+	Case     string    `json:"case"`
+	Seq      int64     `json:"seq"`      // the sequence number of the entry
+	Attempts int       `json:"attempts"` // how many deliveries have failed
+	Since    time.Time `json:"since"`    // when the first delivery failed
+	// NextTry is when the entry will be retried. It is in the past if the retry is already due, and omitted for a dead
+	// letter.
 	NextTry time.Time `json:"next_try,omitzero"`
-	Error   string    `json:"error"` // the last failure, cut to 300 bytes
+	Error   string    `json:"error"` // the last error message, truncated to 300 bytes
 }

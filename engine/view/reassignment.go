@@ -2,23 +2,24 @@ package view
 
 import "github.com/motcua/motcua/engine/i18n"
 
-// Reassignment is the result of giving one officer's open cases to another. It shows each case as it
-// was before, and none that is confidential to the leader who asked.
+// Reassignment reports the result of giving one officer's open cases to another officer. Each case is shown as it was
+// before the change. Confidential cases that the requesting head may not see are left out.
 type Reassignment struct {
-	From    Person        `json:"from"`    // who held the cases
-	To      Person        `json:"to"`      // who gets them
-	DryRun  bool          `json:"dry_run"` // whether nothing was recorded, so that the lists say what would happen
-	Moved   []ListedCase  `json:"moved"`   // the cases that were assigned, the most urgent first
-	Refused []RefusedCase `json:"refused"` // the cases that stay with their holder
+	From    Person        `json:"from"`    // the officer who had the cases
+	To      Person        `json:"to"`      // the officer who gets the cases
+	DryRun  bool          `json:"dry_run"` // whether this is only a preview, and nothing was changed
+	Moved   []ListedCase  `json:"moved"`   // the cases that were reassigned, the most urgent first
+	Refused []RefusedCase `json:"refused"` // the cases that stay with their current officer
 }
 
-// RefusedCase is a case that could not be reassigned.
+// RefusedCase is a case that could not be given to another officer in a reassignment, with the reason.
 type RefusedCase struct {
 	ListedCase
-	Refusal RefusalDetail `json:"refusal"` // why not
+	Refusal RefusalDetail `json:"refusal"` // why the case could not be reassigned
 }
 
-// Headline says in one sentence what moves or has moved.
+// Headline summarises the reassignment in one sentence in lang, such as "3 cases of Alice went to Bob." For a dry run,
+// the sentence is in the future tense.
 func (r *Reassignment) Headline(lang i18n.Lang) string {
 	p := i18n.Printer{Lang: lang}
 	from := r.From.Name
@@ -35,8 +36,8 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 	return i18n.T("Reassigned %s of %s to %s.", moved, from, to).In(lang)
 }
 
-// Caveat says what a reassignment leaves as it is. It does not depend on whether there are
-// confidential cases, or it would reveal them.
+// Caveat returns a note in lang on what a reassignment does not change, to be shown with the result. The note always
+// mentions confidential cases, because mentioning them only when there are some would reveal that they exist.
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
 	return i18n.T("Due dates do not change, and earlier delays are not charged to the new assignee. Confidential cases that the leader may not see are not reassigned.").In(lang)
 }

@@ -9,26 +9,29 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Sample says how a sample of cases was drawn, so that it can be drawn again.
+// Sample records how a random sample of cases was drawn, so that anybody can draw the same sample again.
 type Sample struct {
 	Seed  string           `json:"seed"`  // the seed that determined the sample
-	Among int              `json:"among"` // the number of cases that it was drawn from
-	UpTo  map[string]int64 `json:"up_to"` // the last position of each district's log whose cases took part
+	Among int              `json:"among"` // the number of matching cases from which the sample was drawn
+	UpTo  map[string]int64 `json:"up_to"` // for each district, the last position in its log that was considered
 }
 
-// Message describes the draw in a sentence.
+// Message describes how the sample was drawn: from how many cases, with which seed, and how far each district's log was
+// read. An example is `Drawn from 215 cases with the seed "abc", up to entry north:120,south:95`.
 func (s *Sample) Message() i18n.Text {
 	cases := i18n.T("%d {case|cases}", s.Among)
 	return i18n.T("Random sample from %s, drawn with the seed %q, up to log entry %s", cases, s.Seed, formatPositions(s.UpTo))
 }
 
-// formatPositions writes positions in logs as "north:120,south:95".
+// formatPositions formats a map from district ids to log positions as "north:120,south:95", sorted by district. It is
+// the inverse of [ParsePositions].
 func formatPositions(positions map[string]int64) string {
 	logs := slices.Sorted(maps.Keys(positions))
 	return joinMapped(logs, ",", func(log string) string { return log + ":" + strconv.FormatInt(positions[log], 10) })
 }
 
-// ParsePositions reads positions in logs, written as "north:120,south:95". It returns an empty map for "".
+// ParsePositions parses a list of districts with a position in each district's log, such as "north:120,south:95", into
+// a map for [Sampling.UpTo]. The elements are separated by commas or spaces. An empty text gives an empty map.
 func ParsePositions(text string) (map[string]int64, error) {
 	positions := map[string]int64{}
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' }) {

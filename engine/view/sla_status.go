@@ -12,33 +12,36 @@ import (
 // Urgency says how soon somebody must act on a case.
 type Urgency uint8
 
-// The urgencies, the most urgent first.
+// The levels of urgency, the most urgent first.
 const (
-	Overdue     Urgency = iota // the applicant's due date has passed
-	StepLate                   // an office has missed an internal limit, but the result is not overdue
-	DueToday                   // to be finished today
-	DueTomorrow                // to be finished on the next working day; only reports tell it from OnTime
-	OnTime                     // the next deadline is later
-	NoDeadline                 // the case has ended, or no time limit is running
+	Overdue  Urgency = iota // the applicant's due date has passed
+	StepLate                // an office has missed an internal time limit, but the result is not overdue
+	DueToday                // the next deadline is today
+	// DueTomorrow means that the next deadline is on the next working day. Only reports distinguish it from OnTime.
+	DueTomorrow
+	OnTime     // the next deadline is later
+	NoDeadline // the case has ended or is suspended, or no timer is running
 )
 
-// SLAStatus is how a case stands against its time limits, in the words that every list uses.
+// SLAStatus summarises whether a case is on time, in short phrases that every list of cases displays.
 type SLAStatus struct {
 	Urgency Urgency
-	// Headline is "Overdue by 16 h", "Step late by 3 h" or "4 h left", in working time. It is zero for a
-	// case that has ended.
+	// Headline is a phrase such as "Overdue by 16 h", "Step late by 3 h" or "4 h left". The durations are in working
+	// time. Headline is zero if the case has ended.
 	Headline i18n.Text
-	// Due is "Result due 16/03", followed by any promised date. It is zero if the case has neither.
+	// Due is a phrase such as "Result due 16/03", followed by the new date that an apology promised, if any. Due is
+	// zero if the case has neither date.
 	Due i18n.Text
 }
 
-// IsStepLate reports whether an office has missed an internal limit of a case whose result is not overdue.
+// IsStepLate reports whether an office has missed an internal time limit of the case, such as that of the current step,
+// although the applicant's result is not overdue.
 func (c *Case) IsStepLate() bool { return c.AnyOverdue && !c.Result.Overdue }
 
-// Deadline returns the date that determines how urgent the case is at a given time: the earliest date of its step and
-// its timers, or the zero time.
-//
-// For an overdue case it is the applicant's due date.
+// Deadline returns the due date that determines how urgent the case is. If the applicant's result is overdue, that is
+// the result's due date. Otherwise it is the earliest due date of the case's running timers, or the zero time if there
+// is none. The now parameter is the current time, which [Case.DueAt] needs in order to skip an internal target that has
+// passed.
 func (c *Case) Deadline(now time.Time) time.Time {
 	if c.Result.Overdue {
 		return deref(c.Result.Due)
@@ -46,8 +49,9 @@ func (c *Case) Deadline(now time.Time) time.Time {
 	return c.DueAt(now)
 }
 
-// CompareUrgency orders cases as lists show them. Overdue cases come first, the longest overdue at the top. The
-// others follow by their earliest deadline, and those without one come last.
+// CompareUrgency is a comparison function that sorts the most urgent case first. The now parameter is the current time.
+// Cases whose result is overdue come first, starting with the longest overdue. The other cases follow in the order of
+// their next deadline, and cases without a deadline come last.
 func CompareUrgency(a, b *Case, now time.Time) int {
 	first, second := a.Deadline(now), b.Deadline(now)
 	switch {
@@ -61,7 +65,9 @@ func CompareUrgency(a, b *Case, now time.Time) int {
 	return first.Compare(second)
 }
 
-// Urgency returns how urgent the case is, as [Case.Standing] does, but builds no text.
+// Urgency classifies how urgent the case is, from Overdue to NoDeadline. It does not single out cases that are due
+// tomorrow, so it never returns DueTomorrow. The cal parameter is the calendar of the case's district, and now is the
+// current time. To get texts for display as well, use [Case.SLAStatus].
 func (c *Case) Urgency(cal *calendar.Calendar, now time.Time) Urgency {
 	switch deadline := c.Deadline(now); {
 	case c.Result.Overdue:
@@ -70,14 +76,19 @@ func (c *Case) Urgency(cal *calendar.Calendar, now time.Time) Urgency {
 		return NoDeadline
 	case c.AnyOverdue:
 		return StepLate
-	// If the time of somebody outside has run out, no office is late, so the case ranks with today's work.
+	// No office is late at this point, so a deadline that has passed belongs to somebody else, such as the applicant.
+	// Rank such a case with today's work.
 	case deadline.Before(now) || cal.DueDate(deadline) == cal.DateOf(now):
 		return DueToday
 	}
 	return OnTime
 }
 
-// SLAStatus describes the case at the time of the response that contains it. cal is its district's calendar.
+// SLAStatus returns the phrases that a list shows about the case's time limits, such as "4 h left" and "Result due
+// 16/03".
+//
+// The cal parameter is the calendar of the case's district. The now parameter must be the time at which c was read
+// (AsOf.At in the response), because the overdue flags of c were computed for that time.
 func (c *Case) SLAStatus(cal *calendar.Calendar, now time.Time) SLAStatus {
 	status := SLAStatus{Urgency: c.Urgency(cal, now), Due: c.describeResultDue(cal, now)}
 	if c.Outcome != nil {
@@ -90,17 +101,17 @@ func (c *Case) SLAStatus(cal *calendar.Calendar, now time.Time) SLAStatus {
 
 	deadline := c.Deadline(now)
 
-	// The first match wins: a suspension does not hide a result that is already overdue, but it does hide a late step,
-	// on which nobody can work meanwhile.
+	// The order matters. An overdue result is shown even during a suspension. A late step is not, because nobody can
+	// work on the step while the case is suspended.
 	switch {
-	case c.HasLeft: // this database cannot know how much time is left or lost
+	case c.HasLeft: // the district was relocated, so this database no longer has the case's current state
 		status.Headline = i18n.T("Moved to another system")
 	case c.Result.Overdue:
 		status.Headline = i18n.T("Overdue %s", timetext.Overrun(cal, deadline, now))
 	case c.Suspended:
 		status.Headline = i18n.T("of_case::Suspended")
 	case c.AnyOverdue && !deadline.IsZero():
-		// Without a deadline, the headline would measure the excess from the zero time.
+		// deadline must not be zero, or the overrun would be measured from the zero time.
 		status.Headline = i18n.T("Step late %s", timetext.Overrun(cal, deadline, now))
 	case deadline.IsZero() && c.WaitsFor != nil:
 		status.Headline = i18n.T("Waiting")
@@ -114,13 +125,15 @@ func (c *Case) SLAStatus(cal *calendar.Calendar, now time.Time) SLAStatus {
 	return status
 }
 
-// describeTimeLeft says what the time is left for, if deadline is that of a wait, or of a step in a case whose result
-// has another due date. It could otherwise be taken for the applicant's due date.
+// describeTimeLeft returns the headline for a case whose next deadline has not passed, such as "4 h left".
+//
+// The deadline may belong to a step or a wait, and readers must not mistake it for the due date of the applicant's
+// result. The headline then says which it is: "4 h left for the step" or "Waiting until 16/03/2026".
 func (c *Case) describeTimeLeft(cal *calendar.Calendar, deadline, now time.Time) i18n.Text {
 	span := calendar.DurationText(cal.Between(now, deadline))
 	switch {
 	case deadline.Equal(deref(c.Result.RunningDue())):
-	case c.WaitsFor != nil: // a wait may last months, and is nobody's working time
+	case c.WaitsFor != nil: // show a date, because a wait can last months and is not working time
 		return i18n.T("Waiting until %s", cal.Zone().FormatDate(cal.DueDate(deadline)))
 	case c.Result.RunningDue() != nil:
 		return i18n.T("%s left for the step", span)
@@ -128,9 +141,11 @@ func (c *Case) describeTimeLeft(cal *calendar.Calendar, deadline, now time.Time)
 	return i18n.T("countdown::%s left", span)
 }
 
-// describeResultDue names the applicant's due date, with its year if that is not obvious.
+// describeResultDue returns a phrase with the date on which the applicant's result is due, such as "Result due 16/03".
+// The year is included only if the date is more than half a year from now. The result is the zero Text if the result's
+// timer is not running.
 func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Text {
-	if c.Result.RunningDue() == nil { // as when no timer runs, or the timer is paused
+	if c.Result.RunningDue() == nil { // there is no such timer, or it is paused or stopped
 		return i18n.Text{}
 	}
 
@@ -141,7 +156,7 @@ func (c *Case) describeResultDue(cal *calendar.Calendar, now time.Time) i18n.Tex
 		return i18n.T("Result due today, %s", date)
 	}
 
-	// Within half a year either way, a reader takes a day and a month to mean the nearest such date.
+	// Within half a year of today, a date without its year is unambiguous.
 	const halfYear = 182
 	if day > today+halfYear || day < today-halfYear {
 		date = cal.Zone().FormatDate(day)

@@ -6,12 +6,13 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// FormatTime formats t in local time, to the minute.
+// FormatTime formats t to the minute, in the time zone and date order of at. An example is "16/03/2026 17:00".
 func FormatTime(t time.Time, at calendar.Zone) string {
 	return at.Format(t, "{date} 15:04")
 }
 
-// FormatDue is FormatTime for due times: midnight reads as 24:00 of the day before.
+// FormatDue is like [FormatTime], but is meant for due times. It shows midnight as 24:00 of the day before, so a limit
+// that includes all of 16 March reads "16/03/2026 24:00" and not "17/03/2026 00:00".
 func FormatDue(t time.Time, at calendar.Zone) string {
 	if before := at.Local(t.Add(-time.Nanosecond)); before.Day() != at.Local(t).Day() {
 		return at.Format(before, "{date}") + " 24:00"

@@ -6,32 +6,37 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Alert is something that can expire or stall, with the time that is left until somebody must act.
+// Alert tells administrators about a problem that needs attention now or soon, such as a certificate that is about to
+// expire or a database that cannot be written to.
 type Alert struct {
-	// What names the kind of alert in lower-case words with underscores, such as "certificate". It is a label for
-	// monitoring, so it comes from a small fixed set, and never contains an id.
+	// What is the kind of alert, in lower-case words joined by underscores, such as "certificate". It is used as a
+	// label for monitoring, so it comes from a small fixed set and never contains an ID.
 	What string
-	// District is the id of the district that it concerns. It is "" if it concerns the whole server or database, and
-	// is then shown to the administrators of every district.
+	// District is the ID of the affected district. It is "" if the alert concerns the whole server or database; such an
+	// alert is shown to the administrators of every district.
 	District string
-	// Left is the time until somebody must act. It is negative once that time has passed.
+	// Left is the time remaining until somebody must act. It is negative once that time has passed.
 	Left time.Duration
-	// Cause says what is wrong, and Remedy what to do; each is a complete sentence or several. They name no other
-	// district, no address of a machine and no confidential case, and hold no personal data. Cause gives dates and
-	// not durations, because the server logs an alert again whenever its cause changes.
+	// Cause says what is wrong, and Remedy says what to do, each in complete sentences. They must not reveal another
+	// district, a machine's address, a confidential case or personal data. Cause gives dates rather than durations,
+	// because the server logs an alert again whenever its Cause changes.
 	Cause, Remedy i18n.Text
 	// Err has technical details for the server log, and is never shown on a page. It may be nil.
 	Err error
 }
 
-// AtOnce is the [Alert.Left] of something that cannot wait, and whose start is not known.
+// AtOnce is the value of [Alert.Left] for a problem that needs action immediately, when it is not known how long the
+// problem has existed.
 const AtOnce = -time.Second
 
-// IsDue reports whether somebody must act now.
+// IsDue reports whether the time to act on the alert has come, that is, whether a.Left is negative.
 func (a Alert) IsDue() bool { return a.Left < 0 }
 
-// LockAlert returns the alert about a district that cannot be written to, because somebody else holds a lock on it in
-// the database. Both the engine and a store may find that out.
+// LockAlert returns the alert that a district cannot be written to because another program holds a database lock on its
+// data. The engine and a store can each detect such a lock, and both use LockAlert to report it in the same words.
+//
+// The left parameter is the time remaining until somebody must act. The error gives technical details for the server
+// log, and may be nil.
 func LockAlert(district string, left time.Duration, err error) Alert {
 	return Alert{
 		What: "write_lock", District: district, Left: left, Err: err,

@@ -14,134 +14,156 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Audit is the result of an audit. Its verdict names the first discrepancy.
+// Audit is the result of an audit, which replays the journals in a database to check that they obey the rules and match
+// the stored data. An audit can also compare the history with checkpoints: signed hashes of a district's logs that the
+// auditor saved earlier, which reveal any later rewriting.
 type Audit struct {
-	// OK reports whether the audit found no discrepancy and no missing attachment.
+	// OK reports whether the audit passed: it found no discrepancy, and no attachment is missing.
 	OK bool `json:"ok"`
-	// Verdict says in a sentence or two what was proved and what was not, or what disagrees.
+	// Verdict summarises the result in a sentence or two: what was and was not proved, or the first discrepancy.
 	Verdict i18n.Text `json:"verdict"`
-	// Checkpoints says what the seals prove. It is null unless the audit was given seals and they match the history.
+	// Checkpoints says how much of the history the checkpoints prove. It is null unless the audit was given checkpoints
+	// and they match the history.
 	Checkpoints *CheckpointCover `json:"checkpoints"`
-	// Findings are the acts that the rules allow, but that somebody should explain. They alone leave OK true.
+	// Findings lists actions that the rules allow but that somebody should explain. They do not fail the audit.
 	Findings []AuditFinding `json:"findings"`
-	// Losses are the restores that have lost sealed history. Each fails the audit until it is accepted. It is omitted
-	// if there are none.
+	// Losses lists the database restores that lost history which a checkpoint covers. Each loss fails the audit until
+	// the auditor accepts it. It is omitted if there are none.
 	Losses []Loss `json:"losses,omitempty"`
-	// AsOf is the time as of which the cases were counted: that of the database or copy, or the receipt of the newest
-	// seal if that is later. A seal advances the time only for its own district.
+	// AsOf is the moment that the figures describe. It is the database's current time or, for a copy, the time when the
+	// copy was made. If the auditor received a district's newest checkpoint after that, the district is counted as of
+	// that later time.
 	AsOf time.Time `json:"as_of"`
-	// Period selects, by their receipt, the cases whose first promises and buck-passing are counted. It is omitted for
-	// all.
+	// Period restricts the counts of original due dates and buck-passing to the cases received in that period. It is
+	// omitted if all cases are counted.
 	Period view.Period `json:"period,omitempty"`
-	// Figures are the figures of each district, recomputed from its journals. There are none for the audit of one case.
+	// Figures holds each district's statistics, recomputed from its journals. It is empty for an audit of a single
+	// case.
 	Figures []AuditFigures `json:"figures"`
-	// Passed is the total of buck-passing, which has each case once.
+	// Passed counts the cases with buck-passing across all districts, each case once.
 	Passed Passed `json:"passed"`
-	// IsUnverified reports that the audit has found a discrepancy, and has gone on to report on all districts. Nothing
-	// is then proved about the figures and findings. It is omitted if false.
+	// IsUnverified reports that the audit found a discrepancy but went on to report on all districts. The figures and
+	// findings are then not proved. It is omitted if false.
 	IsUnverified bool `json:"unverified,omitempty"`
-	// Omitted counts the cases that the figures and findings leave out, because they could not be replayed or disagree
-	// with their stored data. It is omitted if there are none.
+	// Omitted counts the cases that are left out of the figures and findings because they could not be replayed or
+	// disagree with their stored data. It is omitted if there are none.
 	Omitted int64 `json:"omitted,omitempty"`
-	// InUse reports that the store was written to during the audit. The audit then covered the logs as of one point in
-	// time, and did not check for orphaned rows. It is omitted if false.
+	// InUse reports that the database was written to during the audit. The audit then covered the logs as of one point
+	// in time, and did not check for orphaned rows. It is omitted if false.
 	InUse bool `json:"in_use,omitempty"`
 	// Cases is the number of cases that were verified.
 	Cases int64 `json:"cases"`
 	// Entries is the number of journal entries that were verified.
 	Entries int64 `json:"entries"`
-	// Erased counts the missing personal values whose erasure an entry records.
+	// Erased counts the personal values that are missing because they were erased, as a journal entry records.
 	Erased int64 `json:"erased"`
-	// Withheld counts the personal values that were left out of a copy made for an audit.
+	// Withheld counts the personal values that are missing because the database is an audit copy, which is a backup
+	// without personal data.
 	Withheld int64 `json:"withheld"`
-	// Attachments counts the documents whose file is the one that was submitted.
+	// Attachments counts the documents whose stored files were verified to be the files that were submitted.
 	Attachments int64 `json:"documents"`
-	// MissingAttachments counts the documents whose file is not available.
-	// It is 0 if the audit was given no attachments to check.
+	// MissingAttachments counts the documents for which a file is not available. It is 0 if the audit was given no
+	// attachments to check.
 	MissingAttachments int64 `json:"documents_elsewhere"`
-	// FirstMissingAttachment locates the first document whose file is not available. It is omitted if
-	// there is none.
+	// FirstMissingAttachment identifies the first document for which a file is not available. It is omitted if there is
+	// none.
 	FirstMissingAttachment *Discrepancy `json:"first_elsewhere,omitempty"`
-	// Fingerprint is the hexadecimal SHA-256 of the journals, the registers without the epochs at
-	// their ends, and the rules hashes of the procedures that those put in force.
-	// Two audits with the same fingerprint have read the same history.
+	// Fingerprint identifies the audited history: two audits with the same fingerprint have read the same history. It
+	// is a hexadecimal SHA-256 hash that covers the journals, the districts' configuration logs, and the rules of the
+	// procedures. Merely restoring or moving the database does not change it.
 	Fingerprint string `json:"fingerprint"`
-	// FirstDiscrepancy is the one that fails the audit. It is null if the audit found no discrepancy, even if
+	// FirstDiscrepancy is the discrepancy that fails the audit. It is null if the audit found no discrepancy, even if
 	// attachments are missing.
 	FirstDiscrepancy *Discrepancy `json:"first_bad"`
 
-	// Dated is the time of the database or copy, and Sealed is when the newest seal was received, or zero without seals.
-	// The text shows both in the local time of Zone.
+	// Dated is the time of the database or copy. Checkpointed is when the auditor received the newest checkpoint, or
+	// zero if there are no checkpoints. The text report shows both in the time zone Zone.
 	Dated        time.Time     `json:"-"`
 	Checkpointed time.Time     `json:"-"`
 	Zone         calendar.Zone `json:"-"`
 }
 
-// AuditFigures are the figures of one district's cases, as an audit has recomputed them. Like every shared total, they
-// leave out confidential cases.
+// AuditFigures holds the statistics of one district's cases, as an audit recomputed them from the journals.
+// Confidential cases are not counted. A child case is a request that one case sends to another office.
 type AuditFigures struct {
-	// District is the id of the district.
+	// District is the ID of the district.
 	District string `json:"district"`
-	// Cases counts the applications, as the overview does: each once, and without most voided ones.
+	// Cases counts the district's applications, each once, as the district's overview does. It excludes child cases,
+	// and most cases that were cancelled as mistakes.
 	Cases int64 `json:"cases"`
 	// Open counts the applications that have not ended.
 	Open int64 `json:"open"`
-	// Overdue counts the open cases in which an office is late. Unlike Open, it includes child cases, as the
-	// overview does.
+	// Overdue counts the open cases in which an office has missed a deadline. It includes child cases.
 	Overdue int64 `json:"overdue"`
-	// InLoop counts the open cases that have a finding of a loop, including child cases.
+	// InLoop counts the open cases that were found to go round in a loop. It includes child cases.
 	InLoop int64 `json:"in_loop"`
-	// Due counts the applications that are on time or late, as the overview does.
+	// Due counts the applications that are already known to be on time or late. It is the denominator of the on-time
+	// rate.
 	Due int64 `json:"due"`
-	// OnTime counts those of Due that missed no due date.
+	// OnTime counts the applications in Due that missed no due date.
 	OnTime int64 `json:"on_time"`
-	// OriginalDues counts the applications of the audit's period by the status of their first promise. It includes
-	// voided cases, each counted as one with its replacement, and omits a status that no case has. After a transfer,
-	// "late" counts where the application does, and the other statuses where the promise does.
+	// OriginalDues shows whether applications met the earliest due date that the applicant was given. It maps a status,
+	// such as "kept" or "late", to the number of applications received in the audit's period. A status that no
+	// application has is omitted.
+	//
+	// A case that was cancelled as a mistake is included, so that cancelling cannot hide lateness. It counts as one
+	// application with its replacement.
+	//
+	// If an application was transferred between districts, "late" is counted in the district that includes the
+	// application in Cases. Any other status is counted in the district that is responsible for the original due date.
 	OriginalDues map[casefile.OriginalDueStatus]int64 `json:"promises"`
-	// BuckPassing counts the cases of that period, of any district, in which a finding of buck-passing names a party of
-	// this one. A district that was not audited has a row only for these.
+	// BuckPassing counts the cases in which a unit or officer of this district passed the buck, by sending the case
+	// away without working on it. It covers the cases that any district received in the audit's period. A district can
+	// therefore appear without having been audited, with only BuckPassing and Explained set.
 	BuckPassing int64 `json:"buck_passing"`
-	// Explained counts such a case instead, once all those parties have accepted answers.
+	// Explained counts the cases that are left out of BuckPassing because everybody who was blamed in this district has
+	// given an accepted explanation.
 	Explained int64 `json:"explained"`
 }
 
-// Passed is the total of buck-passing. It has each case once, whether that names several districts or none.
+// Passed counts the cases in which an audit found buck-passing (sending a case away without working on it), across all
+// districts. Each case is counted once, however many districts were involved.
 type Passed struct {
-	// BuckPassing counts the cases in which some party has no accepted answer.
+	// BuckPassing counts the cases in which the buck-passing has not been fully explained.
 	BuckPassing int64 `json:"buck_passing"`
-	// Explained counts the cases in which all parties have accepted answers.
+	// Explained counts the cases in which an explanation has been accepted from every unit and officer named.
 	Explained int64 `json:"explained"`
 }
 
-// Loss is the sealed history that one restore has lost.
+// Loss describes history that was lost when the database was restored from a backup. It counts only history that is
+// covered by a checkpoint, a signed hash of a district's logs that the auditor saved earlier. A loss fails the audit
+// until the auditor accepts it.
 type Loss struct {
-	// Code names the restore for its acceptance. It has 20 hexadecimal digits, and differs between copies with
-	// different districts.
+	// Code is what the auditor enters to accept the loss. It has 20 hexadecimal digits, and is derived from the record
+	// of the restore in the district's configuration log.
 	Code string `json:"code"`
-	// Epoch is the id of the epoch that the restore began.
+	// Epoch is the ID of the epoch (generation of the database) that began with the restore.
 	Epoch string `json:"epoch"`
 	// At is when the restore was recorded.
 	At time.Time `json:"at"`
-	// Districts are the ids of the districts that have lost something.
+	// Districts lists the IDs of the districts that lost history.
 	Districts []string `json:"districts"`
-	// Entries counts the sealed journal entries that are gone.
+	// Entries counts the lost journal entries that a checkpoint covers.
 	Entries int64 `json:"entries"`
-	// Records counts the sealed records of registers that are gone.
+	// Records counts the lost records of configuration logs that a checkpoint covers.
 	Records int64 `json:"records"`
-	// IsAccepted reports whether the auditor has accepted the restore.
+	// IsAccepted reports whether the auditor has accepted the loss.
 	IsAccepted bool `json:"accepted"`
-	// Zone is the local time in which the text shows At.
+	// Zone is the time zone in which the text report shows At.
 	Zone calendar.Zone `json:"-"`
 }
 
-// IsLost reports whether the audit fails only because a restore that has lost sealed history is not accepted.
+// IsLost reports whether the audit's only discrepancy is that a database restore lost history, and the auditor has not
+// accepted that [Loss] yet. See [Audit.Accept].
 func (v Audit) IsLost() bool {
 	return v.FirstDiscrepancy != nil && v.FirstDiscrepancy.Check == CheckLost
 }
 
-// Accept returns the result of the audit once the auditor has accepted the restores with the given codes. unknown are
-// the codes that name no [Loss]. Any other discrepancy stays.
+// Accept records that the auditor accepts some losses, and returns the updated copy of v. A [Loss] is history that was
+// lost when the database was restored from a backup, and it fails the audit until it is accepted. Each code is the Code
+// of one loss. The second result lists the codes that match no loss.
+//
+// Accept updates OK, FirstDiscrepancy and Verdict, but never clears a discrepancy that is not a loss.
 func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 	unknown = slices.Clone(codes)
 	v.Losses = slices.Clone(v.Losses) // the caller's Audit shares this slice
@@ -156,7 +178,7 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 		loss.IsAccepted = loss.IsAccepted || slices.Contains(codes, loss.Code) // an earlier call may have accepted it
 		unknown = slices.DeleteFunc(unknown, func(code string) bool { return code == loss.Code })
 
-		// An audit reports one discrepancy, so a loss replaces neither an earlier loss nor a fault of another kind.
+		// An audit reports only its first discrepancy, so do not overwrite one that is already set.
 		if !loss.IsAccepted && v.FirstDiscrepancy == nil {
 			why := loss.Text()
 			v.FirstDiscrepancy = &Discrepancy{Check: CheckLost, District: loss.Districts[0], Message: why, English: why.EN}
@@ -168,7 +190,8 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 	return v, unknown
 }
 
-// Text says what the restore has lost, in both languages.
+// Text returns a message, in Vietnamese and English, that says when the database was restored, which districts lost
+// history, and how many entries and records were lost.
 func (l *Loss) Text() i18n.Text {
 	at := view.FormatTime(l.At, l.Zone)
 	districts := strings.Join(l.Districts, ", ")
@@ -176,115 +199,168 @@ func (l *Loss) Text() i18n.Text {
 		at, districts, l.Entries, l.Records)
 }
 
-// CheckpointCover says how well seals cover the history that was audited.
+// CheckpointCover says how much of an audited history is proved to be unchanged. The proof rests on checkpoints: signed
+// hashes of a district's logs, which the auditor saved at intervals.
 type CheckpointCover struct {
-	// Count is the number of seals that match the history.
+	// Count is the number of checkpoints that match the history.
 	Count int64 `json:"count"`
-	// Since is when the first seal was received. Of several districts, it is the latest such time.
-	// Nothing is proved about changes before it.
+	// Since is when the auditor received the first checkpoint. Changes made before then cannot be detected. With
+	// several districts, Since is the latest of their first checkpoints.
 	Since time.Time `json:"since"`
-	// LongestGapSeconds is the longest time between two seals of a district, in seconds. What was entered
-	// and changed again within one gap leaves no trace.
+	// LongestGapSeconds is the longest time between two consecutive checkpoints of a district, in seconds. An entry
+	// that is written and then altered within one gap leaves no trace.
 	LongestGapSeconds int64 `json:"longest_gap_seconds"`
-	// Newer counts the entries after the last seal of their district.
+	// Newer counts the journal entries that were added after their district's last checkpoint.
 	Newer int64 `json:"newer_entries"`
-	// Gone counts the sealed entries that recorded restores have lost.
+	// Gone counts the entries that a checkpoint covers but that were lost in a recorded database restore.
 	Gone int64 `json:"entries_gone"`
-	// Unchecked counts the entries that restores have kept, but whose only earlier seals they have broken.
+	// Unchecked counts the entries that survived a restore but cannot be verified, because every earlier checkpoint
+	// that covers them also covers lost entries.
 	Unchecked int64 `json:"entries_unchecked"`
-	// Absent are the ids of the districts that have seals, but that this audit copy lacks.
+	// Absent lists the IDs of the districts that have checkpoints but are missing from the audited copy.
 	Absent []string `json:"absent"`
-	// Uncheckpointed are the ids of the districts that have no valid seal.
+	// Uncheckpointed lists the IDs of the districts that have no valid checkpoint.
 	Uncheckpointed []string `json:"uncheckpointed"`
-	// Undated reports that a district has a virtual clock, whose dates a seal cannot confirm.
+	// Undated reports that a district runs on a virtual (simulated) clock, so checkpoints cannot confirm its dates.
 	Undated bool `json:"virtual_clock"`
 
-	// Zone is the local time in which the text shows times.
+	// Zone is the time zone in which the text report shows times.
 	Zone calendar.Zone `json:"-"`
 }
 
-// Check names one of the checks of an audit.
+// Check identifies the check of an audit that produced a discrepancy or a finding.
 type Check string
 
-// The checks.
+// The checks that an audit makes. A check that "verifies" or "detects" something can fail the audit with a
+// [Discrepancy]. A check that "lists" something reports an [AuditFinding], which breaks no rule but should be
+// explained.
+//
+// A checkpoint is a signed hash of a district's logs that the auditor saved earlier. A district's configuration log
+// records every change to its staff, calendar and other settings.
 const (
-	CheckRules               Check = "rules"                 // hashes, rows and decisions follow from the journals
-	CheckStorage             Check = "storage"               // the tables and indexes are those that the program makes, and are intact
-	CheckClock               Check = "clock"                 // the clock is of the kind that the register began with
-	CheckOrder               Check = "order"                 // commands are in the order of time
-	CheckSummary             Check = "summary"               // lists and counts agree with the journals
-	CheckNames               Check = "names"                 // officers' names are those that the register commits to
-	CheckClosure             Check = "closure"               // no case is on time only by the district's calendar, and no hours are backdated
-	CheckAdoption            Check = "adoption"              // no case is on time only because of the version that it was opened under
-	CheckOriginalDue         Check = "promise"               // no case has missed its first promise on the office's word alone
-	CheckReceipt             Check = "receipt"               // no case was entered just after a cut-off to gain a day, or continues a grant
-	CheckRefiling            Check = "refiling"              // no case gained by seeming to repeat an earlier one without a link to it
-	CheckMigration           Check = "migration"             // no migration has waived a step, or hidden lateness
-	CheckCorrection          Check = "correction"            // no correction has hidden lateness that the check promise does not list
-	CheckOwnWord             Check = "own-word"              // no child case is on time only by its own office's word
-	CheckRebinding           Check = "rebinding"             // nobody answered for another office, or bypassed its objection
-	CheckRuling              Check = "ruling"                // no head has excused time, charged it to a unit, or revoked such a ruling
-	CheckLeave               Check = "leave"                 // no officer acted during leave, and no leave took lateness off one
-	CheckTitle               Check = "title"                 // no unit took a title that another unit had
-	CheckErasure             Check = "erasure"               // no personal value was erased
-	CheckAdmission           Check = "admission"             // no auditor admitted a reader to a confidential case
-	CheckIndicators          Check = "indicators"            // the indicators in force are those that motcua ships
-	CheckCommandLine         Check = "command-line"          // commands came from somebody who had signed in
-	CheckService             Check = "service"               // no service acted under an officer's name
-	CheckRestore             Check = "restore"               // no history was lost, and none is dated into the lost hours
-	CheckLost                Check = "lost"                  // no restore has lost sealed history, unless the auditor accepts it
-	CheckTexts               Check = "wording"               // cases are shown in the wording that their entries name
-	CheckAttachments         Check = "attachments"           // no file is gone without an erasure
-	CheckCheckpointLog       Check = "checkpoint-log"        // the log begins with what each seal covers
-	CheckCheckpointConfigLog Check = "checkpoint-config-log" // the register begins with what each seal covers
-	CheckCheckpointTime      Check = "checkpoint-time"       // nothing after a seal is dated before its receipt
-	CheckCheckpointOrigin    Check = "checkpoint-origin"     // every sealed district is there, and has one key
+	// CheckRules verifies that hashes, stored rows and decisions match a replay of the journals.
+	CheckRules Check = "rules"
+	// CheckStorage verifies that the database's tables and indexes are intact and are those that motcua creates.
+	CheckStorage Check = "storage"
+	// CheckClock verifies that a district has not been switched between a real clock and a virtual (simulated) clock.
+	CheckClock Check = "clock"
+	// CheckOrder detects commands that are dated before an entry that already existed.
+	CheckOrder Check = "order"
+	// CheckSummary verifies that the stored case summaries, from which lists and counts are made, match the journals.
+	CheckSummary Check = "summary"
+	// CheckNames verifies officers' names against the hashes in the configuration log, and lists changes of name.
+	CheckNames Check = "names"
+	// CheckClosure lists days off and changes of office hours that made a late case punctual, or that were backdated.
+	CheckClosure Check = "closure"
+	// CheckAdoption lists cases that are on time only because of the version of their procedure that applied to them.
+	CheckAdoption Check = "adoption"
+	// CheckOriginalDue lists cases that are on time only because the office postponed their due date, without
+	// confirmation from anybody else.
+	CheckOriginalDue Check = "promise"
+	// CheckReceipt lists cases that gained time through the way they were entered. Either the case was entered just
+	// after the daily cut-off and so counts from the next day, or it repeats an application that had just been granted.
+	CheckReceipt Check = "receipt"
+	// CheckRefiling lists cases that seem to repeat an unsuccessful application, but are not linked to it. Leaving out
+	// the link can hide a missed due date or another office's objection.
+	CheckRefiling Check = "refiling"
+	// CheckMigration lists migrations to another procedure version that skipped a step or hid lateness.
+	CheckMigration Check = "migration"
+	// CheckCorrection lists corrections that hid lateness. It skips cases that CheckOriginalDue already lists.
+	CheckCorrection Check = "correction"
+	// CheckOwnWord lists child cases that got more time, where only the office that works on the child vouches for
+	// that.
+	CheckOwnWord Check = "own-word"
+	// CheckRebinding lists cases in which somebody answered in place of another office, or bypassed its objection.
+	CheckRebinding Check = "rebinding"
+	// CheckRuling lists decisions by a head to excuse a delay, to charge it to a unit, or to revoke such a decision.
+	CheckRuling Check = "ruling"
+	// CheckLeave lists officers who acted while on leave, and leave that shifted the blame for a delay to a unit.
+	CheckLeave Check = "leave"
+	// CheckTitle lists units that were renamed to a title that another unit had.
+	CheckTitle Check = "title"
+	// CheckErasure lists the occasions on which personal data was erased from a case.
+	CheckErasure Check = "erasure"
+	// CheckAdmission lists the people to whom an auditor gave access to a confidential case.
+	CheckAdmission Check = "admission"
+	// CheckIndicators lists districts whose rules for detecting buck-passing and delays differ from those motcua ships.
+	CheckIndicators Check = "indicators"
+	// CheckCommandLine lists entries made from the command line, where no officer has to sign in.
+	CheckCommandLine Check = "command-line"
+	// CheckService lists entries that an external program made under an officer's name.
+	CheckService Check = "service"
+	// CheckRestore lists database restores, and detects commands that were backdated into the period that a restore
+	// lost.
+	CheckRestore Check = "restore"
+	// CheckLost detects that a restore lost entries which a checkpoint covers. The auditor may accept the loss.
+	CheckLost Check = "lost"
+	// CheckTexts verifies that each case is shown with the titles and other display texts that its journal refers to.
+	CheckTexts Check = "wording"
+	// CheckAttachments lists uploaded files that are missing although no erasure was recorded.
+	CheckAttachments Check = "attachments"
+	// CheckCheckpointLog verifies that the journal entries which each checkpoint covers are unchanged.
+	CheckCheckpointLog Check = "checkpoint-log"
+	// CheckCheckpointConfigLog verifies that the configuration records which each checkpoint covers are unchanged.
+	CheckCheckpointConfigLog Check = "checkpoint-config-log"
+	// CheckCheckpointTime detects backdating: an entry is dated before a checkpoint was received, but is not in that
+	// checkpoint.
+	CheckCheckpointTime Check = "checkpoint-time"
+	// CheckCheckpointOrigin verifies that each district with checkpoints is present, and signed them all with one key.
+	CheckCheckpointOrigin Check = "checkpoint-origin"
 )
 
-// AuditFinding is something that the rules allow, but that somebody should explain.
+// AuditFinding is something that an audit noticed which breaks no rule but which somebody should explain, such as a day
+// off that made a late case punctual. A finding does not fail the audit.
 type AuditFinding struct {
-	// Check is the check that found it.
+	// Check is the check that produced the finding.
 	Check Check `json:"check"`
-	// District is the id of the district.
+	// District is the ID of the district.
 	District string `json:"district"`
-	// By is the author of the act or the register record: an officer's id, "command line" or "the engine". It is
-	// omitted for other findings, and so is At. A refiling after an objection has a time, but no author.
+	// By says who performed the action or changed the configuration: an officer's ID, "command line" or "the engine".
+	// It is omitted if the finding names nobody.
 	By string `json:"by,omitempty"`
-	// At is when it was done, or first done.
+	// At is when the action or configuration change was made, or first made if it was repeated. It is omitted if the
+	// finding is about neither.
 	At *time.Time `json:"at,omitempty"`
-	// Record is the position of a record in the register. It is omitted for other findings.
+	// Record is the position in the district's configuration log of the change that the finding is about. It is omitted
+	// for other findings.
 	Record int64 `json:"record,omitempty"`
-	// Count counts the cases that an act concerns, the sealed entries that a restore lost, or the entries
-	// that came from the command line, from a service or out of order.
+	// Count is normally the number of cases affected. If the finding is about journal entries, such as those made from
+	// the command line, it is the number of entries. For a database restore, it is the number of lost entries that the
+	// auditor's checkpoints (saved hashes of the logs) cover.
 	Count int64 `json:"count"`
-	// Cases are the numbers of the cases concerned, except confidential ones: all for an act or for the check
-	// promise, and otherwise at most five.
+	// Cases lists the numbers of the affected cases, except confidential cases. The list is complete for a finding
+	// about an action or about original due dates, and otherwise has at most five cases.
 	Cases []string `json:"cases"`
 	// Message describes the finding in a sentence.
 	Message i18n.Text `json:"message"`
 }
 
-// Discrepancy is a difference between what a store holds and what an audit recomputes.
+// Discrepancy is a mismatch that fails an audit. The database disagrees either with a replay of the journals, or with a
+// checkpoint (a signed hash of a district's logs that the auditor saved earlier).
 type Discrepancy struct {
 	// Check is the check that failed.
 	Check Check `json:"check"`
-	// District is the id of the district. It is empty for a definition, the clock, or a row without
-	// a district.
+	// District is the ID of the district. It is empty if the discrepancy is in a procedure definition, the clock, or a
+	// row that belongs to no district.
 	District string `json:"district"`
-	// Case is the id of the case. It is empty for a record of the register, and for a position in
-	// the log that belongs to no case.
+	// Case is the ID of the case. It is empty if the discrepancy is in the district's configuration log, or at a
+	// position of the district's log that belongs to no case.
 	Case string `json:"case"`
-	// Number is the public case number. It is omitted unless the case's row was read.
+	// Number is the public case number. It is omitted if the audit had not read it.
 	Number string `json:"number,omitempty"`
-	// Seq is the entry's seq, the last seq for a case row, or the position for a register record.
+	// Seq is the sequence number of the journal entry that disagrees. If the case's stored state disagrees, Seq is the
+	// number of the case's last entry. If the discrepancy is in the configuration log, Seq is the position of the
+	// record.
 	Seq int64 `json:"seq"`
-	// Checkpoint is when the witness received the seal that disagrees. It is omitted unless one does.
+	// Checkpoint is when the auditor received the checkpoint that disagrees with the database. It is omitted if the
+	// discrepancy was not found by a checkpoint.
 	Checkpoint *time.Time `json:"checkpoint,omitempty"`
-	// After is a time after which the history was changed. It is omitted unless a seal shows that.
+	// After is a time after which the history must have been altered. It is omitted unless a checkpoint shows this.
 	After *time.Time `json:"after,omitempty"`
-	// Before is a time before which it was changed. It is omitted unless a later seal shows that.
+	// Before is a time before which the history must have been altered. It is omitted unless a later checkpoint shows
+	// this.
 	Before *time.Time `json:"before,omitempty"`
-	// Message describes the difference, in both languages.
+	// Message describes the difference, in Vietnamese and English.
 	Message i18n.Text `json:"message"`
 	// English repeats the "en" text of Message.
 	English string `json:"why"`
@@ -302,7 +378,8 @@ func (d *Discrepancy) Error() string {
 	return fmt.Sprintf("%s, entry %d: %s", where, d.Seq, d.English)
 }
 
-// Text says where the discrepancy is and what it is, in both languages.
+// Text returns d.Message, in Vietnamese and English, prefixed with the place where the audit found the discrepancy: a
+// journal entry of a case, a record of a district's configuration log, or a district.
 func (d *Discrepancy) Text() i18n.Text {
 	switch {
 	case d.Case == "" && d.District == "":
@@ -315,7 +392,8 @@ func (d *Discrepancy) Text() i18n.Text {
 	return i18n.T("case %s, entry %d: %v", cmp.Or(d.Number, d.Case), d.Seq, d.Message)
 }
 
-// Claim returns the verdict that the other fields support.
+// Claim returns a summary of the audit's result. The summary describes the discrepancy that failed the audit or, if
+// there is none, what the audit proved. Store it in v.Verdict after setting or changing the other fields of v.
 func (v Audit) Claim() i18n.Text {
 	switch {
 	case v.IsLost():
@@ -327,8 +405,9 @@ func (v Audit) Claim() i18n.Text {
 	return i18n.Join([]i18n.Text{proved, caveats}, ". ")
 }
 
-// Assurance returns the two parts of the verdict of an audit without a discrepancy: what it has found, without
-// the last full stop, and the sentences that say how far that is proved.
+// Assurance returns the verdict to display for an audit that found no discrepancy. The first result is the headline,
+// without a trailing full stop. The second describes the limits of the audit. For example, tampering cannot be ruled
+// out unless the auditor has checkpoints, which are signed hashes of the logs that were saved earlier.
 func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	proved = i18n.T("Consistent: every entry follows from the rules")
 	caveats = i18n.T("Without checkpoints, a rewritten history cannot be ruled out.")
@@ -337,10 +416,10 @@ func (v Audit) Assurance() (proved, caveats i18n.Text) {
 		caveats = v.Checkpoints.caveats()
 	}
 
-	// The audit has failed, so its verdict must not begin like a pass.
+	// Missing attachments fail the audit, so the headline must not read like a pass.
 	if v.MissingAttachments > 0 {
-		// What the seals prove is still worth saying, so it moves to the caveats. Without seals, "The rest is
-		// consistent" says as much as the text that it replaces.
+		// Keep the statement about the checkpoints by moving it into the caveats. Without checkpoints, the old headline
+		// adds nothing to the new headline and is dropped.
 		if v.Checkpoints != nil {
 			caveats = i18n.Join([]i18n.Text{proved, caveats}, ". ")
 		}
@@ -354,7 +433,8 @@ func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	return proved, caveats
 }
 
-// unacceptedLosses describes every loss that the auditor has not accepted.
+// unacceptedLosses returns one message that describes each database restore which lost history, except the losses that
+// the auditor has accepted. The descriptions are separated by semicolons.
 func (v Audit) unacceptedLosses() i18n.Text {
 	var texts []i18n.Text
 	for _, l := range v.Losses {
@@ -365,13 +445,17 @@ func (v Audit) unacceptedLosses() i18n.Text {
 	return i18n.Join(texts, "; ")
 }
 
-// proved says since when the seals show the history to be unchanged.
+// proved returns the headline for an audit in which the history matched the auditor's checkpoints (signed hashes of the
+// logs, saved earlier). An example is "Unchanged since 09:00 on 2 March 2026, according to 12 seals"; messages call a
+// checkpoint a seal. The headline also mentions any missing districts, and any entries that were lost in a database
+// restore.
 func (c *CheckpointCover) proved() i18n.Text {
 	date := timetext.Format(c.Zone.Local(c.Since), "15:04 on 2 January 2006")
 	checkpoints := i18n.T("%d {checkpoint|checkpoints}", c.Count)
 	claim := i18n.T("Unchanged since %s, according to %s", date, checkpoints)
-	// A copy of one ward looks like a copy from which the others were deleted. Only the auditor knows what was asked
-	// for, so the audit passes, but begins with what is missing.
+	// An auditor may ask for a copy of only some districts. Such a copy looks as if the other districts had been
+	// deleted, and only the auditor can tell the difference. So the audit passes, but the headline begins with what is
+	// missing.
 	if len(c.Absent) > 0 {
 		claim = i18n.T("PARTIAL: this copy lacks the districts %s, for which there are checkpoints. The rest is unchanged since %s, according to %s",
 			strings.Join(c.Absent, ", "), date, checkpoints)
@@ -384,7 +468,9 @@ func (c *CheckpointCover) proved() i18n.Text {
 	return i18n.Join(parts, "")
 }
 
-// caveats says what the seals do not cover.
+// caveats returns the sentences that follow the headline of an audit's verdict. They say where tampering could have
+// gone undetected despite the auditor's checkpoints (signed hashes of the logs, saved at intervals), such as between
+// two checkpoints or after the last checkpoint.
 func (c *CheckpointCover) caveats() i18n.Text {
 	gap := calendar.DurationText(time.Duration(c.LongestGapSeconds) * time.Second)
 	parts := []i18n.Text{i18n.T("Longest gap between checkpoints: %s; %s.", gap, i18n.T("%d {entry is|entries are} newer than the last checkpoint", c.Newer))}

@@ -1,5 +1,6 @@
-// Package auditview defines the responses of package audit: the result of an audit, and the proof of a single case.
+// Package auditview defines the data that package audit returns to auditors: the result of an audit, and the proof that
+// one case's history has not been altered. The web pages, the HTTP API and the command line display these types.
 //
-// The types follow the conventions of package view. They have a package of their own because the code that replays
-// journals builds them, and package audit imports that code. Their Go API may change in any release.
+// The types follow the conventions of package view. They are in a separate package because the code that replays
+// journals constructs them, and package audit imports that code. Their Go API may change in any release.
 package auditview

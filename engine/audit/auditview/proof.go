@@ -9,34 +9,42 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ProofFormat is the Format of every CaseProof.
+// ProofFormat identifies the version of the proof file format. It is the value of the Format field in every
+// [CaseProof].
 const ProofFormat = "motcua-proof-2"
 
-// CaseProof shows that a seal covers one case. Its JSON is checked with no database; see
-// cmd/motcua/docs/reference/proofs.md.
+// CaseProof is a file which proves that one case's journal is covered by a checkpoint (a signed Merkle tree hash of the
+// district's logs), without revealing the journals of other cases. Anybody, such as a court, can verify its JSON form
+// without the database. The format is specified in cmd/motcua/docs/reference/proofs.md.
 type CaseProof struct {
 	Format     string       `json:"format"`
 	Number     string       `json:"number"`
 	Checkpoint string       `json:"seal"`
-	Entries    []ProvedLeaf `json:"entries"`              // the case's journal
-	Definition string       `json:"definition"`           // the canonical form of the version that it was opened under
-	Migrations []string     `json:"migrations,omitempty"` // those of the versions that it migrated to, in order
-	// Texts are those of Definition and then of Migrations. They are omitted if one is no longer stored.
+	Entries    []ProvedLeaf `json:"entries"` // the case's journal
+	// Definition is the canonical encoding of the case's procedure, in the version with which the case was opened.
+	Definition string   `json:"definition"`
+	Migrations []string `json:"migrations,omitempty"` // the versions that the case migrated to, in order
+	// Texts holds the wording (titles and other display texts) of Definition, and then that of each version in
+	// Migrations. It is omitted if any of the wordings is no longer stored.
 	Texts []string `json:"texts,omitempty"`
-	// Units are the register's records of the units that held the case, for their titles.
+	// Units proves the titles of the units that have had the case. It holds their records from the district's
+	// configuration log.
 	Units     []ProvedLeaf  `json:"units,omitempty"`
-	Calendars []ProvedLeaf  `json:"calendars"` // the register's records of the calendars that the entries name
+	Calendars []ProvedLeaf  `json:"calendars"` // the records of the calendars that the entries refer to
 	Values    []ProvedValue `json:"values"`
 }
 
-// ProvedLeaf is an entry or a register record as it was hashed, with its inclusion proof.
+// ProvedLeaf is a journal entry, or a record of a district's configuration log, in the proof of a case. Bytes is the
+// exact encoding that was hashed. Proof is the Merkle inclusion proof that links it to the signed root hash of its log.
 type ProvedLeaf struct {
-	Position int64    `json:"position"` // in the log or the register, from 1
+	Position int64    `json:"position"` // its position in its log, from 1
 	Bytes    []byte   `json:"bytes"`
 	Proof    []string `json:"proof"`
 }
 
-// ProvedValue is a personal value, with the salt of the commitment that entry Seq has for it.
+// ProvedValue is a piece of personal data, such as a name, that the proof of a case discloses. The case's journal holds
+// only a salted hash of the data. Seq is the number of the journal entry that holds the hash, and Name is the name of
+// the field. A verifier can recompute the hash from Salt and Value.
 type ProvedValue struct {
 	Seq   int64  `json:"seq"`
 	Name  string `json:"name"`
@@ -44,55 +52,61 @@ type ProvedValue struct {
 	Value string `json:"value"`
 }
 
-// ProofCheck is the result of checking a CaseProof. If it fails, only Message is set.
+// ProofCheck is the result of verifying a CaseProof. That file proves that a case's journal is covered by a checkpoint,
+// which is a signed Merkle tree hash of the district's logs. If verification fails, only Message is set.
 type ProofCheck struct {
-	OK        bool            `json:"ok"`
-	Message   i18n.Text       `json:"message,omitzero"` // why the proof fails
-	District  string          `json:"district"`
-	Number    string          `json:"number"`
-	Procedure string          `json:"procedure"`
-	Version   int             `json:"version"`
-	Size      int64           `json:"size"`     // of the log under the seal
-	Root      string          `json:"root"`     // likewise
-	Key       string          `json:"key"`      // that signed the seal
-	Received  *time.Time      `json:"received"` // when a witness first received that seal; null if none was asked
-	Entries   []VerifiedEntry `json:"entries"`
-	// AfterRestore reports that the witness has an earlier seal over the same positions, from before
-	// a restore. The entries may then differ from those that it covered.
+	OK        bool      `json:"ok"`
+	Message   i18n.Text `json:"message,omitzero"` // why verification failed
+	District  string    `json:"district"`
+	Number    string    `json:"number"`
+	Procedure string    `json:"procedure"`
+	Version   int       `json:"version"`
+	Size      int64     `json:"size"` // the number of log entries that the checkpoint covers
+	Root      string    `json:"root"` // the root hash of those entries
+	Key       string    `json:"key"`  // the public key that signed the checkpoint
+	// Received is when the auditor first received the checkpoint. It is null if the proof was not compared with the
+	// auditor's saved checkpoints.
+	Received *time.Time      `json:"received"`
+	Entries  []VerifiedEntry `json:"entries"`
+	// AfterRestore warns that the database was restored from a backup, and that the auditor has an older checkpoint for
+	// the same part of the log. The restore may have replaced the entries that the older checkpoint covered.
 	AfterRestore bool `json:"after_restore"`
 
-	// Zone is the local time in which the text shows times.
+	// Zone is the time zone in which the text report shows times.
 	Zone calendar.Zone `json:"-"`
-	// Case is the case as of its last proved entry, in each language.
+	// Case shows the case as it was after the last entry in the proof, in each language.
 	Case map[i18n.Lang]ProvedCase `json:"-"`
 }
 
-// ProvedCase is what a proof shows of its case. Its CaseDetail has only the title, the state, the journal, and
-// the holder with the duty and the due date of the step. Officers are known by their ids.
+// ProvedCase is a case that was reconstructed for display from a verified [CaseProof], without a database. The embedded
+// CaseDetail is only partly filled in. It has the title, the state, the history, the assignee, and the current step's
+// task and due date. Officers are shown by ID rather than by name.
 type ProvedCase struct {
 	view.CaseDetail
-	// Basis lists the legal provisions of the procedure.
+	// Basis lists the legal provisions on which the procedure is based.
 	Basis []string
-	// Limits has the latest run of each timer.
+	// Limits describes each of the case's timers. For a timer that was restarted, it describes the latest run.
 	Limits []ProvedLimit
-	// Titles are those of the disclosed values, by name.
+	// Titles maps the name of each personal value that the proof discloses to its display title.
 	Titles map[string]string
-	// HasTexts reports whether the proof has the procedure's texts. If not, names stand in for titles.
+	// HasTexts reports whether the proof includes the procedure's display texts. If it does not, internal names are
+	// shown instead of titles.
 	HasTexts bool
 }
 
-// ProvedLimit is a timer of a proved case.
+// ProvedLimit describes one timer of a case that was reconstructed from a verified [CaseProof].
 type ProvedLimit struct {
 	view.Timer
-	// Length is the time allowed in words, extensions included. It is empty if the limit is a date or has no number.
+	// Length is the time limit in words, such as "5 working days", including extensions. It is empty if the limit is a
+	// fixed date or is not a number of units.
 	Length string
-	// Started is when the run started.
+	// Started is when the timer last started.
 	Started time.Time
 	// Basis lists the legal provisions that set the limit.
 	Basis []string
 }
 
-// VerifiedEntry is what an entry of a proof says. Officers and units are ids.
+// VerifiedEntry is a journal entry decoded from a proof that has been verified. Officers and units are given by ID.
 type VerifiedEntry struct {
 	Seq     int64             `json:"seq"`
 	At      time.Time         `json:"at"`
@@ -101,8 +115,8 @@ type VerifiedEntry struct {
 	Actor   string            `json:"actor,omitempty"`
 	Channel journal.Channel   `json:"channel,omitempty"`
 	Service string            `json:"service,omitempty"`
-	State   string            `json:"state"`          // after the entry, like Unit and Due
-	Unit    string            `json:"unit,omitempty"` // that holds the case
-	Due     *time.Time        `json:"due"`            // of the step
+	State   string            `json:"state"`          // the state of the case after the entry
+	Unit    string            `json:"unit,omitempty"` // the unit that has the case after the entry
+	Due     *time.Time        `json:"due"`            // when the current step is due, after the entry
 	Values  map[string]string `json:"values,omitempty"`
 }

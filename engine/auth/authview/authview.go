@@ -1,6 +1,7 @@
-// Package authview defines the responses about access: API tokens, invitations and the table of rights.
+// Package authview defines the data about access control that the web pages, the HTTP API and the command line display:
+// API tokens, invitations to set a password, and the table of permissions.
 //
-// The types follow the conventions of package view. They have a package of their own so that code which shows them
+// The types follow the conventions of package view. They are in a separate package so that code which displays them
 // need not link package signin and its password dictionary. Their Go API may change in any release.
 package authview
 
@@ -13,46 +14,55 @@ import (
 
 // Tokens is a list of API tokens.
 type Tokens struct {
-	Tokens []Token `json:"tokens"` // the tokens that are valid or suspended and that the caller may see, the oldest first
+	Tokens []Token `json:"tokens"` // the valid or suspended tokens that the caller may see, oldest first
 }
 
-// Token lets a program act as an officer, or as a service.
+// Token describes an API token. A program uses the token to act either as an officer or as a service, which is a
+// program with its own name and permissions.
 type Token struct {
 	ID            string `json:"id"`             // identifies the token, for revoking it; it is not secret
-	District      string `json:"district"`       // the id of the district that issued it
+	District      string `json:"district"`       // the ID of the district that issued the token
 	DistrictTitle string `json:"district_title"` // the name of that district
-	// Officer is the id of the officer as whom the program acts; empty for a service.
+	// Officer is the ID of the officer as whom the program acts. It is empty for a service.
 	Officer string `json:"officer"`
-	// Name is the officer's name, or their id if it is unknown; or the service's name.
+	// Name is the name of the officer or the service. If an officer's name is unknown, Name is the officer's ID.
 	Name   string    `json:"name"`
 	Made   time.Time `json:"made"`             // when the token was created
-	Until  time.Time `json:"until"`            // when it expires
-	Secret string    `json:"secret,omitempty"` // the bearer token itself; given only once, when it is created
-	// IsSuspended reports that the token does not work until an administrator approves the database,
-	// which was restored or moved.
+	Until  time.Time `json:"until"`            // when the token expires
+	Secret string    `json:"secret,omitempty"` // the bearer token itself; returned only when the token is created
+	// IsSuspended reports that the token does not work at present, because the database was restored or relocated and
+	// an administrator has not approved it yet.
 	IsSuspended bool `json:"suspended,omitempty"`
-	// Service is what the program may do, if it is a service.
+	// Service describes what the program may do, if the token is for a service. It is omitted otherwise.
 	Service *view.Service `json:"service,omitempty"`
 
-	// Zone is the local time in which the text shows times.
+	// Zone is the time zone in which times are shown as text.
 	Zone calendar.Zone `json:"-"`
 }
 
-// Invitation lets an officer set a password.
+// Invitation is a secret link with which an officer sets their password.
 type Invitation struct {
-	District string    `json:"district"` // the id of the officer's district
-	Officer  string    `json:"officer"`  // the id of the officer who is invited
+	District string    `json:"district"` // the ID of the officer's district
+	Officer  string    `json:"officer"`  // the ID of the invited officer
 	Until    time.Time `json:"until"`    // when the link expires
 	Address  string    `json:"address"`  // the link to give to the officer; it contains a secret
 }
 
-// Rights is the table of permissions, with one row per operation of the server.
+// Rights is the table of permissions. It has one row for each operation of the server, which says who may perform it.
 type Rights struct {
 	Rights []Right `json:"rights"`
 }
 
-// Right gives the reach of an operation for each kind of post: "none", "own", "units",
-// "district", "districts", "procedure" (the case's procedure decides) or "everywhere".
+// Right is one row of the table of permissions. It describes one operation, and says where an ordinary officer, the
+// head of a unit, an auditor and an administrator may each perform it. Each of those four fields is one of:
+//
+//   - "none": nowhere.
+//   - "own": on their own work and API tokens.
+//   - "units": on the cases of their units.
+//   - "district": throughout their district.
+//   - "districts": only if they have that post in every district.
+//   - "procedure": as far as the case's procedure allows.
+//   - "everywhere": in any district.
 type Right struct {
 	Operation     string `json:"operation"`
 	Title         string `json:"title"`

@@ -1,5 +1,6 @@
-// Package timetext writes dates, due times and lateness for people, in Vietnamese and English, and parses the times
-// that people type.
+// Package timetext formats dates, due times and delays for display, in Vietnamese and English, and parses the times
+// that users type. The web pages, the command line and notifications use it, so that they all write times in the same
+// way.
 package timetext
 
 import (
@@ -11,22 +12,26 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// TimeLeft describes the working time until due: "3 h left", "24 h of work left".
+// TimeLeft describes how much working time (time within office hours) remains from now until due. It returns a text
+// such as "3 h left" if due is today, and "24 h of work left" if due is on a later day.
 //
-// After due it says only that the time is up, because a wait that runs out makes nobody late.
+// Once due has passed, the text is just "time is up". It does not say "late", because due may be the end of a waiting
+// period, which makes nobody late.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		return i18n.T("time is up")
 	}
 
 	left := calendar.DurationText(cal.Between(now, due))
-	if cal.DueDate(due) != cal.DateOf(now) { // on the same day, hours need no label
+	if cal.DueDate(due) != cal.DateOf(now) { // "24 h" alone could be read as elapsed time
 		left = i18n.T("%s of working time", left)
 	}
 	return i18n.T("%s left", left)
 }
 
-// Overrun says by how much working time a deadline was missed or, if none has passed, since when.
+// Overrun describes how long ago a deadline passed, as a phrase to follow a word such as "Overdue". It counts only
+// office hours, and returns a text such as "by 3 h". If the office has been closed ever since the deadline, that count
+// would be zero, so Overrun names the deadline instead: "since 17:00" or "since 6 Mar".
 func Overrun(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	overrun := cal.Between(due, now)
 	if overrun == 0 {
@@ -35,7 +40,8 @@ func Overrun(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return i18n.T("countdown::by %s", calendar.DurationText(overrun))
 }
 
-// describeMoment gives the time of day of a due time that is today, and the date of any other.
+// describeMoment formats a deadline briefly. It returns the time of day, such as "17:00", if the deadline is today, and
+// otherwise the date, such as "6 Mar".
 func describeMoment(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if cal.DueDate(due) == cal.DateOf(now) {
 		return i18n.Verbatim(cal.Local(due).Format("15:04"))
@@ -43,7 +49,8 @@ func describeMoment(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return ShortDate(cal.DueDate(due))
 }
 
-// TimeSaved describes how much working time a result came before or after due: "2 h early", "late by 3 h".
+// TimeSaved describes how early or late a case's result was issued, such as "2 h early" or "late by 3 h". It compares
+// the time of the result with the due time, and counts only office hours.
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return i18n.T("late %s", Overrun(cal, due, result))
@@ -51,13 +58,14 @@ func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	return i18n.T("%s early", calendar.DurationText(cal.Between(result, due)))
 }
 
-// IsProvisional reports whether a due date falls in a year whose days off are not announced yet, so
-// that it may still move. The zero time does not.
+// IsProvisional reports whether due falls in a year whose public holidays have not been announced yet, so that the due
+// date may still change. It returns false for the zero time.
 func IsProvisional(cal *calendar.Calendar, due time.Time) bool {
 	return !due.IsZero() && cal.Provisional(cal.DueDate(due))
 }
 
-// ProvisionalNote returns what follows a due date wherever it is shown: " (tạm tính)", or nothing.
+// ProvisionalNote returns the suffix to display after a due date: " (provisional)" if isProvisional is true, and
+// otherwise an empty text. See [IsProvisional].
 func ProvisionalNote(isProvisional bool) i18n.Text {
 	if !isProvisional {
 		return i18n.Text{}
@@ -65,8 +73,9 @@ func ProvisionalNote(isProvisional bool) i18n.Text {
 	return i18n.T(" (provisional)")
 }
 
-// LongDue is [LongTime] for a due time. It adds the year if that is more than three months after now, and says if
-// it is provisional.
+// LongDue formats a due time like [LongTime], such as "17:00 Friday 25 Dec". It adds the year if due is more than three
+// months after now. It adds " (provisional)" if the date may still change because that year's holidays have not been
+// announced.
 func LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	text := LongTime(cal, due)
 	if due.After(now.AddDate(0, 3, 0)) {
@@ -75,7 +84,8 @@ func LongDue(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return i18n.T("%s%s", text, ProvisionalNote(IsProvisional(cal, due)))
 }
 
-// LongTime formats a time with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
+// LongTime formats a time with its weekday but without the year, such as "17:00 Friday 25 Dec". It uses the calendar's
+// time zone. Midnight is written as the end of the previous day, such as "the end of Tuesday 15 Dec".
 func LongTime(cal *calendar.Calendar, at time.Time) i18n.Text {
 	d := cal.DueDate(at)
 	weekday := i18n.Weekday(d.Weekday())
@@ -85,24 +95,26 @@ func LongTime(cal *calendar.Calendar, at time.Time) i18n.Text {
 	return i18n.T("%s %s %s", cal.Local(at).Format("15:04"), weekday, ShortDate(d))
 }
 
-// Format formats t with a layout of package time, which the catalogues translate.
+// Format formats t in Vietnamese and English. layout is an English layout for [time.Time.Format]. It is translated like
+// any other message, so that each language can order the parts in its own way.
 func Format(t time.Time, layout i18n.Msg) i18n.Text {
 	translated := i18n.T(layout)
 	return i18n.Compose(func(in func(i18n.Text) string) string { return t.Format(in(translated)) })
 }
 
-// ShortDate formats a date without its year: "07/01" or "7 Jan".
+// ShortDate formats d without its year, such as "7 Jan" in English and "07/01" in Vietnamese.
 func ShortDate(d calendar.Date) i18n.Text {
 	_, month, day := d.Civil()
 	return i18n.Text{VI: fmt.Sprintf("%02d/%02d", day, int(month)), EN: fmt.Sprintf("%d %s", day, month.String()[:3])}
 }
 
-// LongDate formats a date with its weekday and year.
+// LongDate formats d with its weekday and year, such as "Friday 25 Dec 2026".
 func LongDate(d calendar.Date) i18n.Text {
 	return i18n.T("time::%s %s %d", i18n.Weekday(d.Weekday()), ShortDate(d), d.Year())
 }
 
-// FormatSessions formats opening hours, each with a leading space.
+// FormatSessions formats a day's opening hours, such as "08:00-12:00 13:00-17:00". The result begins with a space, so
+// that it can be appended to a date. It is "" if hours is empty.
 func FormatSessions(hours []calendar.Session) string {
 	var text strings.Builder
 	for _, session := range hours {
@@ -111,7 +123,9 @@ func FormatSessions(hours []calendar.Session) string {
 	return text.String()
 }
 
-// ParseInstant parses a time typed by a user. Without an offset it is local to at.
+// ParseInstant parses a date and time typed by a user, such as "2026-03-02T08:30" or "2026-03-02T08:30:00Z". Text
+// without a UTC offset is read in the given time zone. It is an error if that local time does not exist because the
+// clocks go forward for summer time.
 func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	if err := calendar.CheckSkipped(s, at); err != nil {
 		return time.Time{}, i18n.NewError("%q: %v", s, err)
@@ -123,14 +137,19 @@ func ParseInstant(s string, at calendar.Zone) (time.Time, error) {
 	return t, nil
 }
 
-// ParseAsOf parses a time, or a date as the last microsecond of that day. An empty string gives the
-// zero time.
+// ParseAsOf parses the time as of which a user wants to see data. It accepts a date and time, like [ParseInstant], or a
+// date alone, which means the last microsecond of that day in the time zone at. An empty string gives the zero time.
 func ParseAsOf(s string, at calendar.Zone) (time.Time, error) {
 	return ParseBound(s, at, 1, -calendar.Tick)
 }
 
-// ParseBound parses a time, or a date as its midnight plus the given days and nudge. An empty
-// string gives the zero time.
+// ParseBound parses the start or the end of a period that a user typed, as in a search filter. It accepts a date and
+// time, like [ParseInstant], or a date alone. An empty string gives the zero time.
+//
+// A date alone means the start of that day in the given time zone. The last two parameters apply only to such a date,
+// and are both added to it. For the start of a period, pass 0 for both. For an end that includes the whole day, pass
+// days = 1, so that "2026-03-02" gives 00:00 on 3 March. Also pass nudge = -[calendar.Tick] to get the last instant of
+// 2 March instead.
 func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Duration) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
@@ -141,8 +160,8 @@ func ParseBound(s string, at calendar.Zone, days calendar.Date, nudge time.Durat
 		return ParseInstant(s, at)
 	}
 
-	// ParseInstant only checks that the date is in range. It gets a fixed offset, because the zone's clocks may
-	// skip midnight, and it would refuse that time.
+	// Call ParseInstant only to check that the date is in range. Give it a fixed UTC offset, because summer time may
+	// skip midnight in the real zone, and ParseInstant would reject that time.
 	fixedZone := at.OffsetAt(at.At(date, 0)).Zone()
 	_, err := ParseInstant(date.String()+"T00:00", fixedZone)
 	return at.At(date+days, 0).Add(nudge), err

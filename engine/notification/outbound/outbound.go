@@ -1,6 +1,8 @@
-// Package outbound defines the messages that package notification gives to a sender, such as a mail server.
+// Package outbound defines the notifications that are sent to officers and applicants. Package notification composes
+// them, and passes them to a sender, such as an adapter for e-mail or SMS.
 //
-// A sender imports this package alone, and so does not link the engine. The Go API may change in any release.
+// The types are in a separate package so that a sender can import them without linking the engine. The Go API may
+// change in any release.
 package outbound
 
 import (
@@ -8,24 +10,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Notification is a message to one person. Its subject and text have no personal values of any applicant.
+// Notification is a message to one officer or applicant. The engine passes it to a sender, which delivers it, for
+// example by e-mail. Its Subject and Text contain no personal data of any applicant.
 type Notification struct {
-	// ID is the same at every attempt to send this message, and has no dot.
+	// ID identifies the message, and is the same in every attempt to send it, so it can be used to detect duplicates.
+	// It contains no dot.
 	ID       string    `json:"id"`
-	District string    `json:"district"` // the id of the district that sends it
+	District string    `json:"district"` // the ID of the district that sends the message
 	Sender   string    `json:"sender"`   // the name of that district
-	To       Recipient `json:"to"`       // whom it is for
-	// ReplyTo is the e-mail address of the applicant's desk. It is omitted for an officer, and if the desk has none.
+	To       Recipient `json:"to"`       // the recipient
+	// ReplyTo is the e-mail address of the front desk that deals with the applicant. It is omitted if the recipient is
+	// an officer, or if the desk has no address.
 	ReplyTo  string       `json:"reply_to,omitempty"`
-	Topics   []view.Topic `json:"topics"`   // what it is about
-	Language i18n.Lang    `json:"language"` // of Subject and Text
-	Subject  string       `json:"subject"`  // one line, which will do for an SMS
+	Topics   []view.Topic `json:"topics"`   // what the message is about, such as "reminder" or "result"
+	Language i18n.Lang    `json:"language"` // the language of Subject and Text
+	Subject  string       `json:"subject"`  // one line, which can be sent alone as an SMS
 	Text     string       `json:"text"`     // the whole message, as plain text
 }
 
-// Recipient is whom a [Notification] is for. Its addresses are personal.
+// Recipient is the officer or applicant to whom a notification is sent. Email and Phone are personal data.
 type Recipient struct {
-	Officer string `json:"officer,omitempty"` // the id of the officer; omitted for an applicant
+	Officer string `json:"officer,omitempty"` // the ID of the officer; omitted for an applicant
 	Email   string `json:"email,omitempty"`   // omitted if unknown
-	Phone   string `json:"phone,omitempty"`   // digits, perhaps after a plus sign; omitted if unknown
+	Phone   string `json:"phone,omitempty"`   // digits with an optional leading plus sign; omitted if unknown
 }
