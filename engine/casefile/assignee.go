@@ -10,10 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// RoleUnit is a role in a unit, which is also called a post.
+// RoleUnit identifies a role within a unit, such as the inspectors of the highways office. Such a pair is also called a
+// post.
 type RoleUnit struct{ Role, Unit string }
 
-// LastUnit returns the unit that last held the case in a role, or "".
+// LastUnit returns the ID of the unit to which the case was most recently assigned in the given role. It returns "" if
+// the case has never been assigned in that role. Package decider uses the result to choose a unit when the case comes
+// back to the role and the command names no unit.
 func (f *FoldState) LastUnit(role string) string {
 	for i := range f.lastUnits {
 		if f.lastUnits[i].Role == role {
@@ -23,8 +26,8 @@ func (f *FoldState) LastUnit(role string) string {
 	return ""
 }
 
-// ReceivingUnit returns the unit whose front desk received a case, or "" if the applicant or a
-// parent opened it.
+// ReceivingUnit returns the ID of the unit that received the application for c, which is the first unit of
+// [ReceivingPosts]. It returns "" if there is no such unit, as when the applicant or a parent case opened c.
 func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) string {
 	if posts := ReceivingPosts(m, org, c); len(posts) > 0 {
 		return posts[0].Unit
@@ -32,9 +35,12 @@ func ReceivingUnit(m *procedure.Machine, org *organisation.Timeline, c *Case) st
 	return ""
 }
 
-// ReceivingPosts returns the roles and units in which the officer who opened a case did so.
-// These need not ever hold it. There are none if the applicant or a parent opened it.
-// If another district took the case in or transferred it, they are those of this district's own desk.
+// ReceivingPosts returns the roles and units that count as having received the application for c. Normally an officer
+// opened the case, and the result is each role and unit that entitled the officer to do so. The result is empty if the
+// applicant or a parent case opened c.
+//
+// If c was transferred from another district, or was opened at another district's front desk, no officer of this
+// district opened it. The result is then every role and unit of this district that could have opened it.
 func ReceivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) []RoleUnit {
 	if district, _ := c.TakenInBy(); district != "" || c.CameByTransfer() {
 		return deskPosts(m, org.At(c.Opened))
@@ -49,7 +55,8 @@ func ReceivingPosts(m *procedure.Machine, org *organisation.Timeline, c *Case) [
 	return posts
 }
 
-// OpeningPosts returns the roles and units in which a person may open a case of a procedure.
+// OpeningPosts returns the roles and units of person that entitle them to open a case of procedure m. The result is
+// empty if person has no such role in org.
 func OpeningPosts(m *procedure.Machine, org *organisation.View, person string) (posts []RoleUnit) {
 	for _, role := range m.Open.By {
 		for _, unit := range org.BoundUnits(m.Name, role) {
@@ -61,15 +68,19 @@ func OpeningPosts(m *procedure.Machine, org *organisation.View, person string) (
 	return posts
 }
 
-// MayGoTo reports whether a unit that is bound to a suitable role can receive a forward. The role of an opinion may be
-// bound to a unit of another district too, but no forward crosses districts, and a request from another district stays
-// in the unit that it names.
+// MayGoTo reports whether the case may be forwarded to the given unit. The caller must check separately that the unit
+// has a suitable role. MayGoTo returns false if:
+//
+//   - the unit already has the case;
+//   - the unit is in another district, and so is written "district:unit"; or
+//   - the case is held under [organisation.AnyRole]. Such a case, for example another district's request for an
+//     opinion, must stay in the unit that was asked.
 func (c *Case) MayGoTo(unit string) bool {
 	return unit != c.Assignee.Unit && !strings.Contains(unit, ":") && c.Assignee.Role != organisation.AnyRole
 }
 
-// TakenInBy returns the district and the id of the officer who opened the case at the desk of another district. Both
-// are "" for any other case.
+// TakenInBy identifies the officer who opened the case, if the applicant applied at the front desk of a district other
+// than the case's own. It returns the IDs of that district and that officer. Both are "" for any other case.
 func (c *Case) TakenInBy() (district, officer string) {
 	if len(c.Fold.Actions) == 0 || c.Fold.Actions[0].Event != journal.EventOpen {
 		return "", ""
@@ -82,7 +93,7 @@ func (c *Case) TakenInBy() (district, officer string) {
 	return district, officer
 }
 
-// deskPosts returns all roles and units in which a district opens cases of a procedure.
+// deskPosts returns every role and unit in org whose officers may open a case of procedure m.
 func deskPosts(m *procedure.Machine, org *organisation.View) (posts []RoleUnit) {
 	for _, role := range m.Open.By {
 		for _, unit := range org.BoundUnits(m.Name, role) {
@@ -92,7 +103,9 @@ func deskPosts(m *procedure.Machine, org *organisation.View) (posts []RoleUnit) 
 	return posts
 }
 
-// recordHandover makes the handover of entry seq the latest between its two parties, and keeps it if it is a return.
+// recordHandover records that journal entry seq passed the case from one unit or office to another. h replaces any
+// earlier handover between the same two parties, in either direction, in f.Handovers. If h sends the case back, it is
+// also appended to f.Returns.
 func (f *FoldState) recordHandover(h journal.Handover, seq int64) {
 	latest := loop.Handover{Seq: seq, From: h.From, To: h.To}
 	if h.ReturnNumber > 0 {
@@ -108,16 +121,21 @@ func (f *FoldState) recordHandover(h journal.Handover, seq int64) {
 	f.Handovers = append(f.Handovers, latest)
 }
 
-// LastOfficer is the officer who last held a case in a role and unit. The officer is "" if the case has lost them.
+// LastOfficer records which officer last had the case in a role and unit, so that the case can go back to the same
+// officer. Officer is "" if that officer has since been taken off the case.
 type LastOfficer struct {
 	RoleUnit
 	Officer string
 }
 
-// rememberOfficer records the officer of the role and unit that the entry leaves, or that the case has lost its officer
-// there: they released it, lost the role or were excluded.
+// rememberOfficer updates c.Fold.LastOfficers, so that a case can go back to the same officer when it returns to a role
+// and unit. If entry e moves the case on, it records e.HeldBy, the officer whom the case leaves. If the officer
+// released the case, lost the role or was barred, the case should not go back to them, so "" is recorded.
+//
+// Call it before c.Assignee is updated from e.
 func (c *Case) rememberOfficer(e *journal.Entry) {
-	// Nothing is recorded during a wait for the applicant, whom any officer at the counter may serve.
+	// Losing the officer does not count while the case waits for the applicant, whom any officer at the counter may
+	// serve.
 	isWaiting := c.Wait == procedure.WaitsForApplicant || c.Supplied
 	mayDrop := e.Kind == journal.Released || e.Kind == journal.Reorganised || e.Kind == journal.Recomputed || e.Kind == journal.Excluded
 	isDropped := mayDrop && !isWaiting && c.Assignee.Officer != "" && e.Assignee.Officer == ""

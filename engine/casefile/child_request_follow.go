@@ -11,23 +11,30 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// ParentChanges is what a request remembers of its parent's changes.
+// ParentChanges is a child case's record of the suspensions, resumptions and extensions that its parent has sent it.
+// These changes are delivered asynchronously, and may arrive late or more than once.
 type ParentChanges struct {
-	Count      int   // the changes that it has followed
-	Suspension int64 // the last entry of the parent whose suspension or resumption has arrived
-	Extension  int64 // the last entry of the parent whose extension has arrived
-	// prolongs means that the parent's suspension found the request suspended already, and is still in force.
+	Count int // number of changes that arrived while the child was open
+	// Suspension is the sequence number, in the parent's journal, of the latest suspension or resumption that has
+	// arrived.
+	Suspension int64
+	// Extension is the sequence number, in the parent's journal, of the latest extension that has arrived.
+	Extension int64
+	// prolongs means that the child was already suspended when the parent's suspension arrived, and that the parent has
+	// not resumed yet.
 	prolongs bool
 
-	// MissedDue is the date of an extension that found the request ended, until a reopening lets it follow that.
-	// MissedFrom is when that extension takes effect.
+	// MissedDue is the new due date from an extension that arrived after the child had ended, or 0. The extension is
+	// applied if the child is reopened, and takes effect at MissedFrom.
 	MissedDue  calendar.Date
 	MissedFrom time.Time
 
-	reopened time.Time // when its own office last reopened it, or zero
+	reopened time.Time // reopened is when the child was last reopened other than by its parent, or zero.
 }
 
-// record notes a change of the parent that has arrived. A request that has ended does not follow it.
+// record updates f, a child case's record of the changes that its parent has sent. In entry e, the child receives a
+// suspension, a resumption or an extension. The hasEnded parameter says whether the child has already ended. If so, the
+// change is not counted in f.Count, and an extension is saved in f.MissedDue, to be applied if the child is reopened.
 func (f *ParentChanges) record(e *journal.Entry, hasEnded bool) {
 	if !hasEnded {
 		f.Count++
@@ -45,11 +52,12 @@ func (f *ParentChanges) record(e *journal.Entry, hasEnded bool) {
 	}
 }
 
-// recordChanges notes in the children the changes that an entry sends them, and how long a suspension has lasted. The
-// case must not reflect the entry yet.
+// recordChanges updates c.Children with the suspensions, resumptions and extensions that entry e sends to child cases.
+// If c is suspended, it also sets each child's SuspendedUntil to the time of e, to show that the suspension lasted at
+// least that long. Call it before the rest of e is applied, because e may begin or end the suspension.
 func (c *Case) recordChanges(e *journal.Entry) {
-	// A silence from the time of the suspension may be delivered after the case has resumed. isCrossed needs this time
-	// to recognise it.
+	// A child may time out during the suspension, and the news may arrive only after the case has resumed. The decider
+	// uses SuspendedUntil to recognise and discount such a timeout.
 	if c.Suspended() {
 		for i := range c.Children {
 			c.Children[i].SuspendedUntil = e.EffectiveAt()
@@ -58,8 +66,8 @@ func (c *Case) recordChanges(e *journal.Entry) {
 
 	for _, notice := range e.Notices {
 		child := c.Child(notice.ID)
-		// A notice without a change recalls or reopens the child. The test for nil is a safeguard, because the case
-		// sends notices only to its children.
+		// Skip notices that recall or reopen the child, which have no Change. The nil test is only a safeguard, because
+		// a case sends notices only to its own children.
 		if child == nil || notice.Change == "" {
 			continue
 		}
@@ -70,21 +78,23 @@ func (c *Case) recordChanges(e *journal.Entry) {
 			child.AwaitsResumption = true
 		case journal.NoticeResumes:
 			child.AwaitsResumption = false
-			if child.Open() { // as in resumeRequests, the due date of a request that has ended does not move
+			if child.Open() { // the due date of a child that has ended does not move
 				child.Pauses = child.PausesWith(c.SuspensionUntil(e))
 			}
 			child.Due = notice.Due
 		case journal.NoticeExtends:
-			child.Limit = sla.Limit{} // the date replaces it; see WasExtended
+			child.Limit = sla.Limit{} // a fixed date replaces the limit; see WasExtended
 			child.Due = notice.Due
 		}
 	}
 }
 
-// WasExtended reports whether an extension has replaced the limit of a request by a date.
+// WasExtended reports whether the parent has extended the child's time to answer. An extension replaces ch.Limit with a
+// fixed date in ch.Due.
 func (ch *Child) WasExtended() bool { return ch.Limit.Unit == 0 && !ch.Due.IsZero() }
 
-// PausesWith returns the pauses of a request with the part of another that comes after the request was made.
+// PausesWith returns ch.Pauses with pause appended, and does not modify ch. Any part of pause before ch.RequestedAt is
+// cut off, because the child did not exist yet. If nothing remains of pause, the result is ch.Pauses.
 func (ch *Child) PausesWith(pause calendar.Pause) []calendar.Pause {
 	pause.From = calendar.Later(pause.From, ch.RequestedAt)
 	if !pause.To.After(pause.From) {
@@ -93,14 +103,22 @@ func (ch *Child) PausesWith(pause calendar.Pause) []calendar.Pause {
 	return append(slices.Clip(ch.Pauses), pause) // clipped, because copies of the case share the list
 }
 
-// SuspensionUntil returns the period of the case's suspension, given the entry that ends it.
+// SuspensionUntil returns the period for which the case has been suspended, from the start of the suspension to the
+// time at which e takes effect. e is the entry that ends the suspension, and must not have been applied yet.
 func (c *Case) SuspensionUntil(e *journal.Entry) calendar.Pause {
 	return calendar.Pause{From: c.Suspension.Since, To: e.EffectiveAt()}
 }
 
-// EarliestEffect returns the instant before which a late delivery cannot take effect, so that the pauses of each timer
-// stay in order. That is when its office last reopened it, or a timer last started, paused or resumed. An extension adds
-// no pause, and so may precede a reopening or the current step.
+// EarliestEffect returns how far back a child case may date a suspension, resumption or extension from its parent. Such
+// a change can arrive late, and is backdated to when the parent made it. This bound keeps each timer's pauses in
+// chronological order. The event parameter says which change it is.
+//
+// The result is the latest of these times:
+//
+//   - when the case was opened or suspended;
+//   - when a timer paused or resumed;
+//   - when a timer started, or somebody other than the parent reopened the case. These times do not bound an extension,
+//     because it adds no pause.
 func (c *Case) EarliestEffect(event string) time.Time {
 	last := calendar.Later(c.Opened, c.Suspension.Since)
 	if event != journal.EventParentExtended {
@@ -118,25 +136,30 @@ func (c *Case) EarliestEffect(event string) time.Time {
 	return last
 }
 
-// IsSuspendedByParent reports whether the case is a request that is suspended with its case.
+// IsSuspendedByParent reports whether the case is a child case that is suspended because its parent was suspended.
 func (c *Case) IsSuspendedByParent() bool { return c.Suspension.Event == journal.EventParentSuspended }
 
-// IsSuspensionProlonged reports whether a suspended case has suspended itself, and cannot resume before its parent
-// does. A parent that no longer needs the case will not resume it, and so does not hold it back.
+// IsSuspensionProlonged reports whether a child case may not end its own suspension, because its parent has since been
+// suspended too. The child must then wait for the parent to resume. The result is false once the parent no longer needs
+// the child, because the parent will then never resume it.
 func (c *Case) IsSuspensionProlonged() bool {
 	return c.Fold.Followed.prolongs && !c.IsSuspendedByParent() && !c.Notified
 }
 
-// TextParentSuspended is the reason shown for a request that its parent has suspended.
+// TextParentSuspended is the reason shown to users for a child case that is suspended because its parent is.
 var TextParentSuspended = i18n.T("the case that made this request is suspended")
 
-// parentsSuspension stands for the move by which a parent suspends its request, which no procedure declares.
+// parentsSuspension is the placeholder that [Case.SuspendingTransition] returns for a child case that was suspended by
+// its parent. No transition of the child's procedure causes such a suspension, but callers need a transition from which
+// to read the reason.
 var parentsSuspension = &procedure.Transition{
 	By:       []string{procedure.ByParent},
 	Suspends: &procedure.Suspension{Reason: TextParentSuspended},
 }
 
-// SuspendingTransition returns the move that has suspended a case in a state, or nil if the state lacks it.
+// SuspendingTransition returns the transition that suspended the case. It looks in the given state, which must be the
+// case's current state, and returns nil if the transition is not there. If the parent case caused the suspension, the
+// result is a placeholder whose reason is [TextParentSuspended].
 func (c *Case) SuspendingTransition(state *procedure.State) *procedure.Transition {
 	if c.IsSuspendedByParent() {
 		return parentsSuspension

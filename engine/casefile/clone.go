@@ -6,7 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Clone returns a copy that shares nothing with c, except data that is never modified.
+// Clone returns a copy of c. Applying entries to the copy does not affect c, or the reverse: the two share only data
+// that is never modified.
 func (c *Case) Clone() *Case {
 	var clone Case
 	clone.CopyFrom(c)
@@ -14,11 +15,12 @@ func (c *Case) Clone() *Case {
 	return &clone
 }
 
-// CopyFrom makes c a copy of src, reusing the slices of c. Applying an entry to one does not change the other, although
-// they share some parts, such as Askers and the snapshots of the children's waits.
+// CopyFrom overwrites c with a copy of src. It is like [Case.Clone], but reuses the memory of c's slices to avoid
+// allocation. Afterwards, applying an entry to either case does not affect the other. The two share only data that is
+// never modified, such as Askers and the snapshots in [Child.Wait].
 func (c *Case) CopyFrom(src *Case) {
-	// The slices of c are set aside, so that their memory can be reused after c is overwritten. Setting all of c aside
-	// would be shorter, but that copy would slow every decision.
+	// Save c's slices, so that their memory can be reused after c is overwritten. Saving all of c would take less code,
+	// but the extra copy would slow down every decision.
 	former := c.Former
 	tightened := c.Tightened
 	data := c.Data
@@ -68,8 +70,8 @@ func (c *Case) CopyFrom(src *Case) {
 	c.Fold.LastTransition.Before = fold.LastTransition.Before.snapshot(src.Fold.LastTransition.Before)
 }
 
-// copyTimers is append(dst[:0], src...), except that each timer of dst keeps its own
-// slice of pauses.
+// copyTimers copies src into dst, reusing dst's memory, and returns the result. Unlike append(dst[:0], src...), it also
+// copies each timer's Pauses, so that the copy does not share them with src.
 func copyTimers(dst, src []sla.Timer) []sla.Timer {
 	dst = slices.Grow(dst[:0], len(src))[:len(src)]
 	for i := range src {
@@ -80,8 +82,10 @@ func copyTimers(dst, src []sla.Timer) []sla.Timer {
 	return dst
 }
 
-// snapshot copies source into c and returns c, which it allocates if need be. Either may be nil. An unstarted case
-// stands for "no snapshot", which lets its slices be reused.
+// snapshot makes c a copy of source and returns c. If c is nil, it allocates a new Case.
+//
+// If source is nil or has not been opened, there is nothing to copy. snapshot then marks c as empty by setting c.Seq to
+// 0, which keeps c's slices for reuse. A nil c stays nil in that case.
 func (c *Case) snapshot(source *Case) *Case {
 	if source == nil || !source.Started() {
 		if c != nil {
@@ -97,12 +101,12 @@ func (c *Case) snapshot(source *Case) *Case {
 	return c
 }
 
-// spareCapacity is the room kept free in the lists that ordinary moves append to, so
-// that applying such a move allocates nothing.
+// spareCapacity is the number of free elements that reserve leaves in a slice, so that applying an ordinary transition
+// allocates no memory.
 const spareCapacity = 8
 
-// reserve gives spare capacity to lists that ordinary moves append to. It does the same for the snapshot from before
-// the last move, if the case has one.
+// reserve grows the capacity of the slices that ordinary transitions append to, so that applying such a transition
+// allocates no memory. It does the same for the snapshot in c.Fold.LastTransition.Before, if there is one.
 func (c *Case) reserve() {
 	c.StateCounts = slices.Grow(c.StateCounts, spareCapacity)
 	c.EventCounts = slices.Grow(c.EventCounts, 2*spareCapacity)
@@ -113,7 +117,7 @@ func (c *Case) reserve() {
 
 	fold := &c.Fold
 	fold.Entered = slices.Grow(fold.Entered, spareCapacity)
-	fold.Visits = slices.Grow(fold.Visits, 1) // only one, because a visit is large
+	fold.Visits = slices.Grow(fold.Visits, 1) // only one, because a StateVisit is large
 	fold.UsedTransitions = slices.Grow(fold.UsedTransitions, spareCapacity)
 	fold.Deadlines = slices.Grow(fold.Deadlines, spareCapacity)
 	fold.Actions = slices.Grow(fold.Actions, 4*spareCapacity)

@@ -14,20 +14,22 @@ import (
 // reopenWithin is how long after its ending a case may be reopened.
 var reopenWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// Ending is the move that ended a case. It is zero while the case is open, and if the case was
-// voided or ended at its opening.
+// Ending identifies the journal entry that ended a case by a transition or a transfer. Reopening the case undoes that
+// entry. Ending is zero if the case is open, was voided, or ended in its very first entry.
 type Ending struct {
 	Seq   int64
 	Actor string
 }
 
-// EndingSeq returns the sequence number of the move that ended the case. It returns 0 if the case is open,
-// was voided or ended at its opening.
+// EndingSeq returns the sequence number of the journal entry that ended the case by a transition or a transfer. It
+// returns 0 if the case is open, was voided, or ended in its very first entry.
 func (c *Case) EndingSeq() int64 { return c.Fold.Ending.Seq }
 
-// ReopenUntil returns the last time at which an ended case may be reopened. own is the calendar that the case is
-// counted under, and latest is its district's, which may have closed days since the case ended. It returns zero unless
-// a move has ended the case.
+// ReopenUntil returns the deadline for reopening the case, which is 10 working days after it ended. It returns the zero
+// time if the case has no ending that can be undone; see [Case.EndingSeq].
+//
+// own is the calendar that the case uses, and latest is the district's newest calendar, which may have gained days off
+// since the case ended. The deadline is counted in both calendars, and the later result is returned.
 func (c *Case) ReopenUntil(own, latest *calendar.Calendar) time.Time {
 	if c.Fold.Ending.Seq == 0 {
 		return time.Time{}
@@ -35,13 +37,15 @@ func (c *Case) ReopenUntil(own, latest *calendar.Calendar) time.Time {
 
 	until := ReopenUntil(own, c.StepTimer.Stopped)
 	corrected, _, err := latest.Due(reopenWithin, c.StepTimer.Stopped, nil)
-	if err != nil { // that calendar does not cover those days
+	if err != nil { // latest does not cover those days
 		return until
 	}
 	return calendar.Later(until, corrected)
 }
 
-// ReopenUntil returns when reopenWithin ends, counted from an instant.
+// ReopenUntil returns the end of the period in which a case may be reopened or rolled back. The period lasts 10 working
+// days from the given time. For example, with a five-day week and no holidays, a period from Monday 2 March ends at
+// closing time on Monday 16 March. If cal ends sooner, the result is the end of cal.
 func ReopenUntil(cal *calendar.Calendar, from time.Time) time.Time {
 	until, _, err := cal.Due(reopenWithin, from, nil)
 	if err != nil { // the calendar ends sooner
@@ -50,7 +54,8 @@ func ReopenUntil(cal *calendar.Calendar, from time.Time) time.Time {
 	return until
 }
 
-// BeforeEnding returns the case as it was before its ending. It returns nil unless a move ended the case.
+// BeforeEnding returns the snapshot of the case from just before it ended, which a reopening restores. It returns nil
+// if the case has no ending that can be undone; see [Case.EndingSeq]. The snapshot is part of c, and is not a copy.
 func (c *Case) BeforeEnding() *Case {
 	if c.Fold.Ending.Seq == 0 {
 		return nil
@@ -58,7 +63,9 @@ func (c *Case) BeforeEnding() *Case {
 	return c.Fold.LastTransition.Before
 }
 
-// snapshotFor returns the case that a Reopened entry restores, or nil if there is none.
+// snapshotFor returns the earlier state of c that the Reopened entry e restores, or nil if there is none. If e names a
+// child case, that is the state from just before c acted on the child's answer. Otherwise it is the state from just
+// before c ended.
 func (c *Case) snapshotFor(e *journal.Entry) *Case {
 	if ch := c.Child(e.Child.ID); ch != nil {
 		return ch.Wait
@@ -66,7 +73,9 @@ func (c *Case) snapshotFor(e *journal.Entry) *Case {
 	return c.BeforeEnding()
 }
 
-// WaitingSince returns when the current wait began or, if it was suspended or handed back, when it last resumed.
+// WaitingSince returns when the case's current wait began. Normally that is when the case entered its state and the
+// step timer started. If the wait was interrupted, as by a suspension, the result is when it last resumed. The step
+// timer must not be paused now.
 func (c *Case) WaitingSince() time.Time {
 	if n := len(c.StepTimer.Pauses); n > 0 {
 		return c.StepTimer.Pauses[n-1].To
@@ -74,23 +83,26 @@ func (c *Case) WaitingSince() time.Time {
 	return c.StepTimer.Started
 }
 
-// correctBeforeEnding makes the correction of an ended case outlast a reopening. What the ending
-// itself brought is dropped with it.
+// correctBeforeEnding applies the data correction e to the snapshot from before the case ended, so that reopening the
+// case does not bring the wrong values back. It does nothing if there is no such snapshot.
 func (c *Case) correctBeforeEnding(e *journal.Entry) {
 	if before := c.BeforeEnding(); before != nil {
 		c.correctSnapshot(before, e)
 	}
 }
 
-// correctSnapshot applies a correction to an earlier snapshot of the case, before it is applied to the case itself. The
-// snapshot gets what the correction replaces in it and, as a rule, what is new to the case. What the case has and the
-// snapshot lacks came with an entry that restoring the snapshot cancels, so its correction is dropped with it.
+// correctSnapshot applies the data correction e to snapshot, an earlier state of c that a reopening may restore. Call
+// it before e is applied to c.
+//
+// A value or document is copied if snapshot already has it, or if e adds it to c for the first time. It is skipped if c
+// has it and snapshot does not, because it then came from a later entry, which restoring the snapshot cancels.
 func (c *Case) correctSnapshot(snapshot *Case, e *journal.Entry) {
 	c.CorrectTransitions(snapshot.Fold.Transitions, e)
 
-	// Two kinds of new values are not added. Those about the handover of the result describe what restoring the
-	// snapshot undoes. Those that a child adds to its answer would stay behind when that answer is taken back.
-	isFromChild := e.Actor == journal.Engine // takePassed records a child's correction under this actor
+	// Do not add a value that records the delivery of the result, such as who collected it, because restoring the
+	// snapshot undoes that delivery. Do not add a value from a child case either, because it would be left behind if
+	// the child's answer were undone.
+	isFromChild := e.Actor == journal.Engine // a correction passed on by a child has this actor
 	for _, fieldValue := range e.Data {
 		name := fieldValue.Name
 		isOfHandover := name == procedure.CollectedBy || name == procedure.PostalCode || name == procedure.FeePaid
@@ -113,14 +125,16 @@ func (c *Case) correctSnapshot(snapshot *Case, e *journal.Entry) {
 	}
 }
 
-// applyReopening restores the case to before its ending, or to where it waited for a child.
+// applyReopening applies a Reopened entry by replacing c with an earlier snapshot of itself. If the entry names a child
+// case, c is rolled back to the state in which it received that child's answer. Otherwise c returns to just before it
+// ended. Some later information is kept; see carryOverTo.
 func (c *Case) applyReopening(reopening *journal.Entry) {
 	before := c.snapshotFor(reopening).Clone() // cloned, because the snapshot is part of c
 	returnsToWait := c.Child(reopening.Child.ID) != nil
 	hasChildEnded := returnsToWait || c.HasChildEndedSince(before)
 
-	// A return to a wait cancels moves that may have begun visits or added extra documents. The numbers of those
-	// visits and the names of those documents derive from these counts, and must not repeat.
+	// A rollback cancels transitions that may have entered states or requested extra documents. Keep the current
+	// counts, because visit numbers and document names are derived from them and must not be reused.
 	if returnsToWait {
 		before.Visits = c.Visits
 		before.ExtraDocuments = c.ExtraDocuments
@@ -135,44 +149,51 @@ func (c *Case) applyReopening(reopening *journal.Entry) {
 	c.At = reopening.At
 	c.Fold.MinExpect = reopening.Seq
 
-	// What fell due in the gap takes effect at its own instant. With a stated supply, a child's ending or a return to a
-	// wait, it takes effect at the reopening instead. Otherwise it could precede the supply, or hand the case to
-	// somebody as of a time at which they could not have had it.
+	// A timed action, such as a timeout, may have fallen due between the undone entry and the reopening. Such an action
+	// is normally backdated to when it fell due. Date it at the reopening instead in these situations:
+	//
+	//   - A child has ended since, or this is a rollback. Backdating could assign the case to somebody at a time when
+	//     they could not have had it.
+	//   - The entry states when the applicant brought documents. Backdating could put the action before those
+	//     documents.
 	c.Fold.NotBefore = calendar.Later(c.Fold.NotBefore, reopening.Gap.From)
 	if hasChildEnded || !reopening.Correction.Stated.IsZero() {
 		c.Fold.NotBefore = reopening.At
 	}
 
-	// An office that reopens a request made to it gets time to answer; see afterTimeToAnswer. While the case waits for
-	// somebody else, the office owes no answer. Child.ID is set if the parent or a child caused the reopening instead.
+	// This case may be a request that the asked office has reopened by itself. Record when, so that the office gets
+	// time to answer before the request can time out. That does not apply while the case waits for somebody else. (If
+	// the parent or a child caused the reopening, reopening.Child.ID names that case.)
 	isReopenedByOwnOffice := c.Parent.Case != "" && reopening.Child.ID == ""
 	if isReopenedByOwnOffice && c.Wait == "" {
 		c.Fold.RequestReopened = reopening.At
 	}
-	// If the parent's suspension or resumption is delivered late, it must not take effect before this reopening; see
-	// EarliestEffect. Only a parent that has closed the case by mistake can have been suspended all that time.
+	// A suspension or resumption from the parent may arrive late, and is then backdated. Record this reopening, so that
+	// such a change is not dated before it; see EarliestEffect. Do not record a reopening by the parent, which had
+	// closed this case by mistake and may have been suspended all that time.
 	if c.Parent.Case != "" && reopening.Actor != journal.Parent {
 		c.Fold.Followed.reopened = reopening.At
 	}
 }
 
-// checkReopenedEntry returns why c cannot be restored to the snapshot that e reopens, or "".
+// checkReopenedEntry validates e, an entry that reopens the case or rolls it back. The case must have something that
+// can be undone, and a snapshot from just before the entry that e undoes. It returns a description of the problem, or
+// "" if e is valid.
 func checkReopenedEntry(c *Case, e *journal.Entry) string {
 	const final = "reopens an ending that is final"
 
-	// An entry that names a child returns to the wait for that child. Any other undoes the move that ended the case.
-	// There is no such move if the case is open, was voided or ended at its opening.
+	// An entry that names a child rolls the case back to its wait for that child. Any other entry undoes the ending of
+	// the case. There is no ending to undo if the case is open, was voided or ended in its first entry.
 	canUndo := c.Fold.Ending.Seq != 0
 	if child := c.Child(e.Child.ID); child != nil {
-		// doubted is set only while a head has yet to decide whether the case returns to that wait.
+		// undoneEndSeq is set only while a head has yet to decide on the rollback.
 		canUndo = child.undoneEndSeq != 0
 	}
 	if !canUndo {
 		return final
 	}
 
-	// Without a snapshot no return is possible, as after a migration; see correctWaits. The entry must undo the one
-	// right after the snapshot.
+	// The snapshot may have been discarded, as after a migration; see correctWaits.
 	before := c.snapshotFor(e)
 	if before == nil || e.TakesBack != before.Seq+1 {
 		return final
@@ -180,15 +201,19 @@ func checkReopenedEntry(c *Case, e *journal.Entry) string {
 	return ""
 }
 
-// carryOverTo gives a snapshot that is about to replace the case what a reopening does not undo: what the case has
-// learned of its relatives, what was done to supervise it, and who may read it.
+// carryOverTo preserves the information that must survive the reopening of a case. The before parameter is the earlier
+// snapshot that is about to replace c. carryOverTo copies the following from c into that snapshot:
+//
+//   - the latest news of the parent and child cases;
+//   - supervisors' open reminders and requests for explanations, and the explanations that await review;
+//   - who may read a confidential case, and who is barred from it.
 func (c *Case) carryOverTo(before *Case, reopening *journal.Entry) {
 	c.passChildrenTo(before, reopening)
 
 	before.Fold.ParentCorrected = c.Fold.ParentCorrected
 	before.Fold.ParentHeard = c.Fold.ParentHeard
 	before.Fold.Followed = c.Fold.Followed
-	if !c.Notified { // the parent may have withdrawn a notice since the snapshot
+	if !c.Notified { // the parent may have been reopened since the snapshot, which cancels its notice
 		before.Notified = false
 		before.Fold.ParentTransition = ""
 	}
@@ -202,14 +227,16 @@ func (c *Case) carryOverTo(before *Case, reopening *journal.Entry) {
 	before.Fold.Grants = slices.Clone(c.Fold.Grants)
 }
 
-// applyChildReopening makes the case wait for a child again.
+// applyChildReopening records that a child case which had ended is open again, so that c waits for its answer again. If
+// c has already acted on the earlier answer, the child is marked so that a unit head is asked whether to roll c back.
 func (c *Case) applyChildReopening(e *journal.Entry) {
 	child := c.Child(e.Child.ID)
 	if e.Child.WasActedOn && child.undoneEndSeq == 0 {
 		child.undoneEndSeq = child.EndedSeq
 	}
 
-	// The values of a dropped child went with the move that asked for it, and the case may have another answer since.
+	// If the request was abandoned, undoEnding must restore no field values. The child's values were removed when the
+	// transition that made the request was undone, and c may have received another answer since.
 	if child.IsDropped {
 		child.replaced = nil
 	}
@@ -218,8 +245,9 @@ func (c *Case) applyChildReopening(e *journal.Entry) {
 	c.undoEnding(child)
 }
 
-// undoEnding makes a child open again. It takes back the values that the child returned, unless the case has left the
-// visit in which it got them: a decision that stands keeps the values on which it rests.
+// undoEnding marks child case ch as open again, and clears its outcome. If c is still in the state visit in which it
+// received the child's answer, the values that the answer overwrote are restored. Otherwise c keeps the answer's
+// values, because it has made a decision based on them.
 func (c *Case) undoEnding(ch *Child) {
 	if endedInThisVisit := ch.EndedSeq > c.Fold.VisitSeq; endedInThisVisit {
 		for _, was := range ch.replaced {
@@ -239,12 +267,12 @@ func (c *Case) undoEnding(ch *Child) {
 	ch.IsCrossed = false
 	ch.WasReopened = true
 
-	// The child's next ending may trigger the same automatic moves again.
+	// Allow the child's next ending to trigger the same automatic transitions again.
 	c.Fold.UsedTransitions = slices.DeleteFunc(c.Fold.UsedTransitions, func(m UsedTransition) bool { return m.Child == ch.ID })
 }
 
-// restoreFieldValue gives a field the value that it has in a list. It unsets the field if the list lacks it, or has only
-// its name.
+// restoreFieldValue sets the named field of c to its value in the given list. It removes the field from c if the list
+// has no such field, or has only a placeholder with the name and no value.
 func (c *Case) restoreFieldValue(name string, from []journal.FieldValue) {
 	was := journal.FindFieldValue(from, name)
 	if was == nil || *was == (journal.FieldValue{Name: name}) {
@@ -254,8 +282,9 @@ func (c *Case) restoreFieldValue(name string, from []journal.FieldValue) {
 	c.Data = Upsert(c.Data, name, *was, NameOfFieldValue)
 }
 
-// rememberReplaced notes the values that a child's ending or a new request is about to replace, so that a reopening
-// can restore them.
+// rememberReplaced saves field values that may have to be restored if entry e is undone later. If e records a child's
+// answer, the values that the answer will overwrite are saved in Child.replaced. If e repeats a request, the values
+// from the previous answer are saved in Child.returned. Call it before e's values are applied.
 func (c *Case) rememberReplaced(e *journal.Entry) {
 	if e.Kind == journal.ChildEnded && !e.IsWithheld() {
 		c.Child(e.Child.ID).replaced = c.valuesNamed(e.Data)
@@ -268,7 +297,8 @@ func (c *Case) rememberReplaced(e *journal.Entry) {
 	}
 }
 
-// valuesNamed returns the values that the case has under the names of others. One that is not set has only its name.
+// valuesNamed returns c's current value of each field that appears in the given list. Callers save the result before
+// overwriting those fields. For a field that c has not set, the result has a placeholder with only the Name.
 func (c *Case) valuesNamed(others []journal.FieldValue) (values []journal.FieldValue) {
 	for i := range others {
 		was := journal.FieldValue{Name: others[i].Name}
@@ -280,14 +310,16 @@ func (c *Case) valuesNamed(others []journal.FieldValue) (values []journal.FieldV
 	return values
 }
 
-// rememberWait keeps a snapshot of a case that is about to leave the visit in which children have ended. The case
-// can return to that snapshot if one of them is reopened.
+// rememberWait saves a snapshot of c just before c leaves a state in which it received answers from child cases. If one
+// of those children is reopened later, its answer no longer holds, and c can be rolled back to the snapshot. The
+// snapshot is stored in the Wait field of each of those children.
 func (c *Case) rememberWait() {
-	var snapshot *Case // shared by those children, and made only if there is one
+	var snapshot *Case // made only when needed, and shared by the children
 	for i := range c.Children {
 		child := &c.Children[i]
 
-		// A child that is in doubt keeps the snapshot about which the head has yet to decide.
+		// A child with a pending rollback keeps its existing snapshot, because a head has yet to decide whether to
+		// restore it.
 		endedInThisVisit := child.EndedSeq > c.Fold.VisitSeq
 		if !endedInThisVisit || child.undoneEndSeq != 0 {
 			continue
@@ -300,9 +332,12 @@ func (c *Case) rememberWait() {
 	}
 }
 
-// correctWaits makes a correction of values outlast a return to an earlier visit. After a correction that recounts
-// a timer, an earlier receipt or a migration there is no such return any more, because the snapshots have other
-// due dates.
+// correctWaits applies e, a correction or a migration, to the snapshots in [Child.Wait]. The case can be rolled back to
+// one of those snapshots if a child case is reopened.
+//
+// A correction of data is applied to the snapshots, so that a rollback does not bring the wrong values back. But some
+// entries make the snapshots' due dates wrong: a migration, a corrected time of receipt, or a change to any timer
+// except the step timer. The snapshots are then discarded, and a rollback is no longer possible.
 func (c *Case) correctWaits(e *journal.Entry) {
 	changesTimer := func(change sla.Change) bool { return change.Timer != sla.StepTimer }
 	preventsReturn := e.Kind != journal.Corrected || slices.ContainsFunc(e.TimerChanges, changesTimer)
@@ -322,12 +357,18 @@ func (c *Case) correctWaits(e *journal.Entry) {
 	}
 }
 
-// IsRollbackPending reports whether the parent has acted on an ending of the child that was undone, and no head has
-// decided yet whether to roll the parent back.
+// IsRollbackPending reports whether a unit head has yet to decide whether to roll the parent case back. The question
+// arises when the parent has acted on this child's answer, and the child is then reopened.
 func (ch Child) IsRollbackPending() bool { return ch.undoneEndSeq > 0 }
 
-// IsRollbackPending reports whether the case rests on a child's ending that was undone, or on a version that only
-// an unconfirmed or declined receipt gave it. This blocks no move. A voided or transferred case is never in doubt.
+// IsRollbackPending reports whether a unit head's decision may yet undo part of the case, so that the case should be
+// shown with a caveat. The case can still make transitions meanwhile. There are two causes:
+//
+//   - The case acted on the answer of a child case, and the child was then reopened; see [Child.IsRollbackPending].
+//   - The case got an older version of its procedure because an officer stated that the application had arrived
+//     earlier. That time is not confirmed yet; see [Case.HasVersionOfStatedReceipt].
+//
+// It always returns false for a voided or transferred case.
 func (c *Case) IsRollbackPending(org *organisation.Timeline) bool {
 	if c.Voided || c.IsTransferred() {
 		return false
@@ -335,8 +376,9 @@ func (c *Case) IsRollbackPending(org *organisation.Timeline) bool {
 	return slices.ContainsFunc(c.Children, Child.IsRollbackPending) || c.HasVersionOfStatedReceipt(org)
 }
 
-// ChildPendingRollback returns the child about which the head must be asked now, or nil. A case has one request
-// at a time, so this one waits for any other to be answered.
+// ChildPendingRollback returns a reopened child case for which the engine should now ask a unit head whether to roll c
+// back; see [Child.IsRollbackPending]. It returns nil if there is no such child, or if c was voided or transferred. It
+// also returns nil while c.Pending is set, because a case can have only one pending correction at a time.
 func (c *Case) ChildPendingRollback() *Child {
 	if c.Pending != nil || c.Voided || c.IsTransferred() {
 		return nil
@@ -349,35 +391,41 @@ func (c *Case) ChildPendingRollback() *Child {
 	return nil
 }
 
-// reopens reports whether a Reopened entry undoes the ending of a child.
+// reopens reports whether e, an entry that reopens c, also reopens ch, a child case that has ended.
 func (c *Case) reopens(e *journal.Entry, ch *Child) bool {
 	notice := journal.ChildNotice{ID: ch.ID, District: ch.District, Reopens: true}
 	return !ch.Open() && slices.Contains(e.Notices, notice)
 }
 
-// HasChildEndedSince reports whether a child has ended by itself since a snapshot.
+// HasChildEndedSince reports whether any child case has ended since the given snapshot of c was taken. It is used when
+// c is reopened. It ignores abandoned requests ([Child.IsDropped]), and children that were closed only because c ended.
 func (c *Case) HasChildEndedSince(before *Case) bool {
 	return slices.ContainsFunc(c.Children, func(ch Child) bool {
 		return ch.EndedSeq > before.Seq && !ch.IsDropped && !c.HasClosed(&ch)
 	})
 }
 
-// HasClosed reports whether the ending of the case has closed a child.
+// HasClosed reports whether c has ended, and child case ch was then closed because c no longer needed it.
 func (c *Case) HasClosed(ch *Child) bool {
 	return c.Ended() && ch.IsClosedAfter(c.Fold.Ending.Seq)
 }
 
-// IsClosedAfter reports whether the case has learnt after an entry that its notice has ended the child. A crossed
-// silence only counts as a recall: the child has ended by itself, so no notice can reopen it.
+// IsClosedAfter reports whether the child case ended because its parent told it to stop, later than entry seq of the
+// parent's journal. Such a child can be reopened together with the parent. A child that timed out by itself does not
+// count, even if it is treated as recalled (see [Child.IsCrossed]).
 func (ch *Child) IsClosedAfter(seq int64) bool {
 	return ch.EndedSeq > seq && ch.IsRecalled && !ch.IsCrossed
 }
 
-// passChildrenTo gives a snapshot that is about to replace the case what is known of the children now.
+// passChildrenTo keeps the latest information about child cases when a case is reopened. The before parameter is the
+// earlier snapshot that is about to replace c, and e is the Reopened entry.
+//
+// Children that were requested after the snapshot are marked as dropped, and children that e reopens are marked as
+// open. c.Children is modified and then copied into the snapshot.
 func (c *Case) passChildrenTo(before *Case, e *journal.Entry) {
 	for i := range c.Children {
 		child := &c.Children[i]
-		if i >= len(before.Children) { // a move that is now cancelled requested it
+		if i >= len(before.Children) { // requested by an entry that is now being undone
 			child.IsDropped = true
 			child.undoneEndSeq = 0
 		}
@@ -394,31 +442,38 @@ func (c *Case) passChildrenTo(before *Case, e *journal.Entry) {
 	before.Children = slices.Clone(c.Children)
 }
 
-// passChildTo reconciles a snapshot with one child. was is that child as the snapshot knows it.
+// passChildTo brings a snapshot of c up to date with one child case. It is called during a reopening, which is about to
+// replace c with the snapshot. The child may have answered or been reopened since the snapshot was taken, so the
+// snapshot's field values are changed to match the child's latest answer.
+//
+// The before parameter is the snapshot. The was parameter is the snapshot's record of the child, and the child
+// parameter is c's current record, which may be modified.
 func (c *Case) passChildTo(before *Case, was, child *Child) {
-	// doubted is the entry that recorded a false ending of the child, or 0. There is nothing left to doubt once the
-	// case is back in the visit in which it learned of that ending, or in an earlier one.
+	// undoneEndSeq is set if c acted on the child's answer, the child was then reopened, and a head has yet to decide
+	// whether to roll c back. If the snapshot is from before c acted on that answer, there is nothing left to roll
+	// back.
 	if child.undoneEndSeq > before.Fold.VisitSeq {
 		child.undoneEndSeq = 0
 	}
 
-	// A head who declines a return keeps the move that rests on the false ending. A snapshot from before that move
-	// undoes it anyway, so a decision to decline that was made since must not set the child's answers aside any more.
-	// A snapshot in which the child is in doubt is from after that move, although the child may be open in it.
+	// IsReturnDeclined is set if a head has declined such a rollback, and makes c ignore the child's later answers. If
+	// the snapshot is from before c acted on the answer, forget any decline that was made since the snapshot. A
+	// snapshot in which undoneEndSeq is set is from after c acted, even if the child is open in it.
 	hadNotActed := was.Open() || was.EndedSeq > before.Fold.VisitSeq
 	if was.undoneEndSeq == 0 && hadNotActed {
 		child.IsReturnDeclined = child.IsReturnDeclined && was.IsReturnDeclined
 	}
 
-	// If the child has ended or been reopened since, the snapshot gives up its answer and takes the latest one, if any.
+	// If the child has ended or been reopened since the snapshot, replace the snapshot's answer with the latest answer,
+	// if any.
 	if was.EndedSeq != child.EndedSeq {
 		before.undoEnding(was)
 		child.replaced = before.valuesNamed(child.replaced)
 
 		answer := c.Data
-		// If the request has been repeated, c.Data may hold the later answer. returned has what this child had given,
-		// and is nil if it had given nothing by then. It is not cleared when the repetition is undone, so it is ignored
-		// for a child that is current again.
+		// c may have repeated the request, and c.Data may then hold the answer to the later request. Use child.returned
+		// instead, which holds this child's own values from the time of the repetition, if it had answered by then. If
+		// the repetition was undone, this child is current again and child.returned is out of date.
 		if child.returned != nil && !c.IsCurrent(child) {
 			answer = child.returned
 		}
@@ -427,14 +482,16 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		}
 	}
 
-	// An answer was withheld because it was set aside, or its request had been replaced. If neither holds in the
-	// snapshot, the case takes its values now, since the child has ended and will not send them again.
+	// child.withheld holds an answer that c ignored, because the request did not count when the answer arrived. If the
+	// request counts in the snapshot, apply those values now, because the child has ended and will not send them again.
 	if child.withheld != nil && !child.IsSetAside() && IsCurrentAmong(c.Children[:len(before.Children)], child) {
 		before.takeWithheld(child)
 	}
 }
 
-// takeWithheld gives the case the values of a child's answer that it had not taken.
+// takeWithheld copies the values of child case ch's answer into c.Data. The case ignored those values when they
+// arrived, because the request did not count then, and kept them in ch.withheld. takeWithheld is called when a
+// reopening makes the request count again. It saves the overwritten values in ch.replaced.
 func (c *Case) takeWithheld(ch *Child) {
 	ch.replaced = c.valuesNamed(ch.withheld)
 	for _, d := range ch.withheld {

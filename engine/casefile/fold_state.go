@@ -9,87 +9,105 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// FoldState is the part of a case that only Decide reads.
+// FoldState is the bookkeeping that [Apply] accumulates in a [Case] so that package decider can make later decisions
+// without rereading the journal. No other package may use it.
 type FoldState struct {
-	// MinExpect is the last entry that a caller must have seen, such as a person's entry or a change of state.
-	// A lower Command.Expect is stale.
+	// MinExpect is the sequence number of the last significant entry, such as a change of state or an entry made by a
+	// person. A command can give, in Expect, the last entry that its sender has seen. If that entry is before
+	// MinExpect, the command is refused as stale.
 	MinExpect int64
-	// NotBefore is the earliest instant at which an alarm may take effect.
+	// NotBefore is the earliest time to which a timed action, such as an automatic transition, may be backdated.
 	NotBefore time.Time
-	// WatchesPromise is false while the last entry is of edition 4, whose stored wake time ignores a promised date.
+	// WatchesPromise enables warnings about the new date that an office promises when it apologises for a delay. It is
+	// false if the last entry was written under rules edition 4, which scheduled no such warnings.
 	WatchesPromise bool
 
-	VisitSeq         int64            // entry that began the current visit
+	VisitSeq         int64            // sequence number of the entry that entered the current state
 	Entered          []StateEntry     // when each state was last entered
-	UsedTransitions  []UsedTransition // automatic moves used up in this visit
-	RefusedReturns   []loop.Handover  // those whose refusal by the loop policy was journalled in this visit
-	ParentTransition string           // the move to take because the parent ended; "" for none
-	AwaitsDocuments  bool             // the current visit began with a request for documents
-	RequestReopened  time.Time        // when its own office reopened this request in the current visit
+	UsedTransitions  []UsedTransition // automatic transitions already tried in this state visit
+	RefusedReturns   []loop.Handover  // attempts to send the case back that were refused in this state visit
+	ParentTransition string           // the transition that this child case must make because its parent ended, or ""
+	AwaitsDocuments  bool             // the case began this wait by requesting documents
+	// RequestReopened is when the asked office reopened this child case, if that happened in the current state visit.
+	RequestReopened time.Time
 
-	Visits         []sla.StateVisit // those that have ended since the steps last got new time
-	Deadlines      []PassedDeadline // expiries, missed targets and warnings that were not lifted
-	Actions        []Action         // who made which move
-	lastUnits      []RoleUnit       // the unit that last held the case in each role
-	LastOfficers   []LastOfficer    // who last held the case in each role and unit, the latest last
+	// Visits records each finished visit to a step, so that a case which returns to a step gets only the unused time.
+	// It is cleared when the steps get their full time again; see [Case.RenewsSteps].
+	Visits         []sla.StateVisit
+	Deadlines      []PassedDeadline // expiries, missed targets and warnings that were not retracted
+	Actions        []Action         // who made which transition
+	lastUnits      []RoleUnit       // the unit that last had the case in each role
+	LastOfficers   []LastOfficer    // who last had the case in each role and unit, the latest last
 	Passers        []string         // the officers who passed the case on; see rememberPassers
 	Handovers      []loop.Handover  // the last handover between each pair of units
-	Returns        []loop.Handover  // every return
-	Transitions    []PastTransition // every move, the opening first
-	LastTransition LastTransition   // the move that may be taken back
-	LastMover      Mover            // the last officer who moved the case
+	Returns        []loop.Handover  // every handover that sent the case back
+	Transitions    []PastTransition // every transition, starting with the opening
+	LastTransition LastTransition   // the transition that can still be undone
+	LastMover      Mover            // the last officer to open the case or make a transition
 
-	FinalUnit   string // the unit that held the case when it ended
-	HasResult   bool   // a move issued the result, or a file
-	HasDecision bool   // a move issued the result or the refusal
+	FinalUnit   string // the unit that had the case when it ended
+	HasResult   bool   // a transition has issued the result or a file
+	HasDecision bool   // a transition has issued the result or a refusal
 	HasLaterFee bool   // a fee was charged or paid after the opening
-	Ending      Ending // the move that ended the case
+	Ending      Ending // the entry that a reopening would undo
 
-	refusal issuedRefusal // the refusal that stands, or zero
+	refusal issuedRefusal // the refusal issued to the applicant and still in force, or zero
 
-	// Granted holds the extensions, the oldest first. Copies of a case share the list, so it is replaced and never
-	// modified.
+	// Granted holds the extensions granted to timers, the oldest first. Copies of a case share the list, so it is
+	// replaced and never modified.
 	Granted []GrantedTime
 
-	// Supplies holds the waits that the applicant has ended, the oldest first. It is shared like granted.
+	// Supplies records each time that the applicant ended a wait, as by bringing documents, the oldest first. Copies of
+	// a case share the list.
 	Supplies []Supply
-	// Uploaded names the requested documents that the applicant has just sent online, and that the office may
-	// therefore request again. It is shared like granted.
+	// Uploaded names the requested documents that the applicant has just sent online. No officer has checked them, so
+	// the office may request them again. Copies of a case share the list.
 	Uploaded []string
-	// hasRepeatedRequest reports that the office has made such a request; see [Case.IsRepeatedRequest].
+	// hasRepeatedRequest reports that the office has requested such documents again; see [Case.IsRepeatedRequest].
 	hasRepeatedRequest bool
-	// IsBacklog reports that the time between the receipt and the opening is charged to nobody.
+	// IsBacklog reports that the application dates from before the district adopted the procedure, so nobody is charged
+	// with the time between its receipt and the opening.
 	IsBacklog bool
-	// isDuplicate reports that the void named the case that this one duplicates.
+	// isDuplicate reports that the case was voided as a duplicate of another case.
 	isDuplicate bool
-	// HasPostponedReceipt marks the snapshot of an ended case whose receipt has since been corrected to a later time.
+	// HasPostponedReceipt means that the time of receipt was corrected to a later time after the case ended. It is set
+	// only in the snapshot that a reopening restores. A later receipt gives later due dates, so the reopening must
+	// retract any of the snapshot's expiries that no longer hold.
 	HasPostponedReceipt bool
-	// endingBreaksOriginalDue is Entry.BreaksOriginalDue of the last transfer.
+	// endingBreaksOriginalDue reports that the last transfer came too late to pass the original due date on to the next
+	// district; see [journal.Entry.BreaksOriginalDue].
 	endingBreaksOriginalDue bool
 	// leftLate reports that the case had missed a limit at its last transfer, even if that has been excused since.
 	leftLate bool
 
-	// LackedAtOpening is Opening.Lacks. It is never modified, so copies of a case share it.
+	// LackedAtOpening names the documents that were missing when the case was opened. It is never modified, so copies
+	// of a case share it.
 	LackedAtOpening []string
 	cameByTransfer  bool
-	service         string // the service that opened the case, or ""
+	service         string // the program that sent the opening command, or ""
 
-	Outdated []string // the documents, and the result's number, that date from before the last reissue
+	// Outdated names the documents, and the result's number, that date from before the result was last reissued.
+	Outdated []string
 
-	excluded []string     // the officers to whom a confidential case is closed
-	Grants   []Grant      // the readers of a confidential case that its entries have named
-	Answers  []OpenAnswer // the answers that await a leader's review
+	excluded []string     // the officers who are barred from a confidential case
+	Grants   []Grant      // the officers who were given access to a confidential case
+	Answers  []OpenAnswer // the explanations that await a supervisor's review
 
-	ParentCorrected int64 // the last entry of the parent whose correction has arrived
-	ParentHeard     int64 // the last entry of the parent whose ending or reopening has arrived
+	// ParentCorrected is the sequence number, in the parent's journal, of the latest correction that has arrived.
+	ParentCorrected int64
+	// ParentHeard is the sequence number, in the parent's journal, of the latest ending or reopening that has arrived.
+	ParentHeard int64
 
 	Followed ParentChanges // the parent's suspensions, resumptions and extensions that have arrived
 }
 
-// Action records that a person made a move, which may be the opening.
+// Action records that Person has made the transition named Event at least once. Event is [journal.EventOpen] for the
+// opening.
 type Action struct{ Event, Person string }
 
-// recordMakers notes who made the move of an entry, and for whom.
+// recordMakers adds to f.Actions the person who made entry e and the person on whose behalf it was made, both under
+// event. It skips duplicates, and actors that are not people, such as the engine. Rules such as the separation of
+// duties read f.Actions.
 func (f *FoldState) recordMakers(event string, e *journal.Entry) {
 	for _, person := range [...]string{e.Actor, e.For} {
 		made := Action{event, person}
@@ -99,16 +117,18 @@ func (f *FoldState) recordMakers(event string, e *journal.Entry) {
 	}
 }
 
-// UsedTransition is an automatic move that must not fire again for the same trigger.
+// UsedTransition records that an automatic transition has been made or skipped in the current state, so that it does
+// not fire again for the same trigger.
 type UsedTransition struct {
 	Event string
-	Child string    // set if a child's end triggered the move
-	timer string    // set if an expiry triggered the move
-	Due   time.Time // the due that expired
+	Child string    // ID of the child case whose end was the trigger, or ""
+	timer string    // name of the timer whose expiry was the trigger, or ""
+	Due   time.Time // the due date that expired
 }
 
-// useUp marks an automatic move as used in this visit. A move that changed the state
-// needs no mark, because its visit is over.
+// useUp records that the automatic transition in e has been tried, so that the same trigger does not fire it again. The
+// record is needed if the transition failed, or left the case in the same state. Otherwise useUp does nothing, because
+// f.UsedTransitions is cleared whenever the case enters a state.
 func (f *FoldState) useUp(e *journal.Entry) {
 	if e.Kind == journal.Stayed || e.Kind == journal.NotTaken {
 		used := UsedTransition{Event: e.Event, Child: e.Child.ID, timer: e.Deadline.Timer, Due: e.Deadline.Due}
@@ -116,8 +136,11 @@ func (f *FoldState) useUp(e *journal.Entry) {
 	}
 }
 
-// moveUsedDue keeps the automatic moves of an expired timer used up when its due moves
-// to an instant that has also passed.
+// moveUsedDue keeps an expired timer from firing its automatic transitions a second time when its due date is changed.
+// f.UsedTransitions identifies each expiry by its due date, so moveUsedDue replaces t's old date there with the new
+// date.
+//
+// Call it before t.Due is changed, and only if the new date has passed too.
 func (f *FoldState) moveUsedDue(t *sla.Timer, due time.Time) {
 	for i := range f.UsedTransitions {
 		if f.UsedTransitions[i].timer == t.Name && f.UsedTransitions[i].Due.Equal(t.Due) {

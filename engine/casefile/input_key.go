@@ -2,7 +2,9 @@ package casefile
 
 import "github.com/motcua/motcua/engine/procedure"
 
-// The names of a ruling's values, in forms and refusals.
+// Field names for the form that submits a [journal.Ruling], a unit head's decision to excuse a delay or charge it to a
+// unit. The fields give the period's start and end, the officer who had the case, the unit to charge, and any earlier
+// ruling to revoke. Field errors use the same names.
 const (
 	RulingFrom   = "from"
 	RulingTo     = "to"
@@ -11,35 +13,39 @@ const (
 	RulingRevoke = "revoke"
 )
 
-// The names of the values of these commands, in forms and refusals.
+// Field names for the commands that make, extend or recall a request to another office. RequestName says which request
+// is meant, and RequestDue gives its due date. Field errors use the same names.
 const (
 	RequestName = "request"
 	RequestDue  = "due"
 )
 
-// Names of the form fields that fill in Command.Stated and Command.DuplicateOf.
+// Field names for two inputs of a command. StatedName gives the time at which an application or a document really
+// arrived. DuplicateOfName gives the number of the case that a voided case duplicates.
 const (
 	StatedName      = procedure.StatedKey
 	DuplicateOfName = procedure.DuplicateOfKey
 )
 
-// Keys of a command's input that no procedure declares, besides those of a reason, of lacks and of corrections.
+// Field names for command inputs that the engine defines itself, and that no procedure declares.
 const (
-	ItemsName   = procedure.ItemsKey   // the descriptions of Command.ExtraDocuments
-	UnitName    = procedure.UnitKey    // Command.Unit
-	OfficerName = procedure.OfficerKey // Command.Officer
-	AnswerName  = procedure.AnswerKey  // Command.Answer
+	ItemsName   = procedure.ItemsKey   // free-text descriptions of documents to request
+	UnitName    = procedure.UnitKey    // the unit that is to get the case
+	OfficerName = procedure.OfficerKey // the officer whom the command concerns
+	AnswerName  = procedure.AnswerKey  // the explanation to accept or return
 	FieldName   = procedure.FieldKey   // what to erase, or the timer to extend
 )
 
-// Bounds of the list under ItemsName.
+// Limits on the free-text descriptions of requested documents, which a command gives under [ItemsName].
 const (
 	MaxItems      = 20  // descriptions in one command
-	MaxItemLength = 300 // characters of each
+	MaxItemLength = 300 // characters in each description
 )
 
-// Prefixes of the keys that name a timer or a child. No declared name has a hyphen, so none can begin like this.
+// Prefixes for the names of command inputs that concern one timer or one child case. For example, "extend-total" says
+// by how much to extend the timer "total". These names cannot clash with a procedure's own names, which never contain a
+// hyphen.
 const (
-	ExtendPrefix = "extend-" // before the timer of an [decider.Amount]
-	UnitPrefix   = "unit-"   // before the child of a [decider.ChildUnit]
+	ExtendPrefix = "extend-" // followed by the timer to extend
+	UnitPrefix   = "unit-"   // followed by the child case whose unit is chosen
 )

@@ -7,7 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Upsert replaces or inserts the named item in a list sorted by name.
+// Upsert stores item under name in list, and returns the updated list. It replaces the element with that name or, if
+// there is none, inserts item in order. list must be sorted by the names that nameOf returns, and may be modified in
+// place.
 func Upsert[T any](list []T, name string, item T, nameOf func(*T) string) []T {
 	for i := range list {
 		switch order := strings.Compare(nameOf(&list[i]), name); {
@@ -21,13 +23,14 @@ func Upsert[T any](list []T, name string, item T, nameOf func(*T) string) []T {
 	return append(list, item)
 }
 
-// NameOfFieldValue returns the name of a value, as a key for [Upsert].
+// NameOfFieldValue returns d.Name. Pass it to [Upsert] as nameOf.
 func NameOfFieldValue(d *journal.FieldValue) string { return d.Name }
 
-// NameOfDocument returns the name of a document, as a key for [Upsert].
+// NameOfDocument returns d.Name. Pass it to [Upsert] as nameOf.
 func NameOfDocument(d *journal.Document) string { return d.Name }
 
-// Increment adds one to the tally with the name, and returns the updated list.
+// Increment adds one to the count for name in list, and returns the updated list. A new name is inserted with a count
+// of 1. list must be sorted by name, and may be modified in place.
 func Increment(list []journal.Tally, name string) []journal.Tally {
 	for i := range list {
 		if list[i].Name == name {
@@ -38,7 +41,7 @@ func Increment(list []journal.Tally, name string) []journal.Tally {
 	return Upsert(list, name, journal.Tally{Name: name, N: 1}, func(t *journal.Tally) string { return t.Name })
 }
 
-// CountOf returns the tally with the name, or 0.
+// CountOf returns the count for name in list, or 0 if list has no such name.
 func CountOf(list []journal.Tally, name string) int64 {
 	for i := range list {
 		if list[i].Name == name {

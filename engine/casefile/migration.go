@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// applyMigration pins the case to the entry's version.
+// applyMigration applies a Migrated entry, which switches the case to another version of its procedure and may rename
+// its states.
 func (c *Case) applyMigration(e *journal.Entry) {
 	migration := e.Migration
 	c.RenameStates(migration.States)
@@ -17,14 +18,18 @@ func (c *Case) applyMigration(e *journal.Entry) {
 	c.TextsHash = migration.TextsHash
 	c.Tightened = append(c.Tightened[:0], migration.Tightened...)
 
-	// A given warning is known by its index, which means something else in a list that has changed.
+	// Forget the warnings already given for timers whose list of warnings has changed. A warning is identified by its
+	// index in that list, and the index may now refer to a different warning.
 	c.Fold.Deadlines = slices.DeleteFunc(c.Fold.Deadlines, func(p PassedDeadline) bool {
 		return p.Kind == journal.Warned && slices.Contains(migration.NewWarnings, p.Timer)
 	})
 }
 
-// checkMigrationEntry returns why an entry does more than a migration may, or why an entry of another kind has parts of
-// a migration, or "". It needs no procedure, so the proof of a case checks it too.
+// checkMigrationEntry validates the parts of e that concern a migration to another version of the procedure. It returns
+// a description of the problem, or "" if e is valid.
+//
+// A Migrated entry must start from the case's current version. It must not change the case's state, assignee or data,
+// nor any due date that has passed or was met. No other kind of entry may contain migration data.
 func checkMigrationEntry(c *Case, e *journal.Entry) string {
 	isMigration := e.Kind == journal.Migrated
 	if isMigration != (e.Migration != nil) {
@@ -52,8 +57,9 @@ func checkMigrationEntry(c *Case, e *journal.Entry) string {
 	return ""
 }
 
-// movesSettledDue reports whether a change would clear an expiry, or alter a timer that has run out or stopped.
-// t is nil if the case has no such timer.
+// movesSettledDue reports whether the given change would rewrite the past of timer t. A migration to another version of
+// the procedure must not do that. A change rewrites the past if it clears an expiry, or if it alters the limit or due
+// date of an expired or stopped timer. The result is false if t is nil.
 func movesSettledDue(t *sla.Timer, change *sla.Change) bool {
 	if t == nil {
 		return false
@@ -64,12 +70,13 @@ func movesSettledDue(t *sla.Timer, change *sla.Change) bool {
 	return change.DueAhead || (isSettled && isAltered)
 }
 
-// changesMoreThanVersion reports whether a Migrated entry also changes the state, the holder or what the case has.
+// changesMoreThanVersion reports whether e, an entry that migrates c to another version of its procedure, also changes
+// the case's state, assignee, values or documents. A valid migration changes none of them.
 func changesMoreThanVersion(c *Case, e *journal.Entry) bool {
 	changesState := e.To != "" || e.Outcome != ""
 	changesContents := len(e.Data)+len(e.Documents)+len(e.Issued)+len(e.IssuedFiles) > 0 || e.Correction != nil
 
-	// Division and Level are left out, because every entry refreshes them.
+	// Division and Level are not compared, because every entry refreshes them from the current organisation.
 	changesPost := e.Assignee.Unit != c.Assignee.Unit || e.Assignee.Role != c.Assignee.Role
 	changesOfficer := e.Assignee.Officer != c.Assignee.Officer
 	changesLock := e.Assignee.Returned != c.Assignee.Returned || e.Assignee.AutoAssigned != c.Assignee.AutoAssigned
@@ -77,7 +84,9 @@ func changesMoreThanVersion(c *Case, e *journal.Entry) bool {
 	return changesState || changesContents || changesAssignee
 }
 
-// RenameStates renames the case's state, and the states in its children, its visits and its tightened limits.
+// RenameStates renames every state that c refers to, including the states in its history and in its records of child
+// cases. It is used when the case migrates to a version of its procedure in which states have different names. m maps
+// the old names to the new names.
 func (c *Case) RenameStates(m journal.StateMap) {
 	if len(m) == 0 {
 		return
@@ -87,7 +96,7 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	for i := range c.Children {
 		child := &c.Children[i]
 		child.State = m.Rename(child.State)
-		if child.IsSteps { // it is named like its state
+		if child.IsSteps { // such a child is named after the state whose steps it does
 			child.Name = m.Rename(child.Name)
 		}
 	}
@@ -103,8 +112,8 @@ func (c *Case) RenameStates(m journal.StateMap) {
 		transition.To = m.Rename(transition.To)
 	}
 
-	// The counts are sorted by name, so the list is built anew. A new name may have a count already, from a state
-	// that an earlier migration removed, and the two are then added up.
+	// Rebuild the counts, because they must stay sorted by name. A new name may already have a count, from a state that
+	// an earlier migration removed. The two counts are then added together.
 	var counts []journal.Tally
 	for _, old := range c.StateCounts {
 		name := m.Rename(old.Name)
@@ -113,7 +122,7 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	}
 	c.StateCounts = counts
 
-	// A tightened limit belongs to a state or to a timer, and the map names no timer.
+	// Name is that of a state or of a timer. Timer names are not in m, and so are left unchanged.
 	for i := range c.Tightened {
 		c.Tightened[i].Name = m.Rename(c.Tightened[i].Name)
 	}

@@ -11,19 +11,27 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// OriginalDueStatus is what has become of a first promise.
+// OriginalDueStatus says whether a case met its original due date, the earliest due date that the applicant was given.
+// Pauses and extensions can make the legal due date later than the original due date.
 type OriginalDueStatus string
 
-// A first promise has the first of these statuses that applies.
+// Values of OriginalDueStatus. A case has the first status that applies.
 const (
-	OriginalDueLate        OriginalDueStatus = "late"        // the legal date was missed
-	OriginalDuePending     OriginalDueStatus = "pending"     // the case is open within the promise
-	OriginalDueKept        OriginalDueStatus = "kept"        // the case was granted or refused within the promise
-	OriginalDueConfirmed   OriginalDueStatus = "confirmed"   // deductions that are not the office's cover the miss
-	OriginalDueUnconfirmed OriginalDueStatus = "unconfirmed" // the case is on time only by the office's word
+	// OriginalDueLate means that the case missed its legal due date.
+	OriginalDueLate OriginalDueStatus = "late"
+	// OriginalDuePending means that the case is open, and that its original due date has not passed.
+	OriginalDuePending OriginalDueStatus = "pending"
+	// OriginalDueKept means that the case was granted or refused by its original due date.
+	OriginalDueKept OriginalDueStatus = "kept"
+	// OriginalDueConfirmed means that the original due date was missed, but that postponements attested by somebody
+	// other than the office cover the delay.
+	OriginalDueConfirmed OriginalDueStatus = "confirmed"
+	// OriginalDueUnconfirmed means that the original due date was missed, and that only the office's own records
+	// justify the delay.
+	OriginalDueUnconfirmed OriginalDueStatus = "unconfirmed"
 )
 
-// Valid reports whether s is empty or one of the constants.
+// Valid reports whether s is empty or one of the OriginalDueStatus constants.
 func (s OriginalDueStatus) Valid() bool {
 	all := []OriginalDueStatus{
 		OriginalDueLate, OriginalDuePending, OriginalDueKept, OriginalDueConfirmed, OriginalDueUnconfirmed,
@@ -31,19 +39,25 @@ func (s OriginalDueStatus) Valid() bool {
 	return s == "" || slices.Contains(all, s)
 }
 
-// OriginalDueLedger follows the first promises of a case through its journal. The zero value is ready for use.
+// OriginalDueLedger tracks the original due date of each of a case's timers, which is the soonest due date that the
+// timer has ever had. It also records every postponement of that date, and who can attest that the reason for the
+// postponement was real. Call [OriginalDueLedger.Step] for each journal entry, in order. The zero value is ready to
+// use.
 type OriginalDueLedger struct {
-	// OriginalDues has one element for each deadline that has had a due date, in this case or an earlier one.
+	// OriginalDues has one element for each timer that has had a due date, in this case or in an earlier case that it
+	// continues.
 	OriginalDues []journal.OriginalDue
 
-	cause   journal.Attester // of the last command or answer
-	causeAt time.Time        // when that was recorded
-	waitDue time.Time        // the date that the case waits for, or zero
-	// isWaitRepeated reports that the case replaces a voided one, which had been in that wait too.
+	cause   journal.Attester // attester of the latest command or child's answer
+	causeAt time.Time        // when that command or answer was recorded
+	waitDue time.Time        // the date that the case is waiting for, or zero
+	// isWaitRepeated reports that this case replaces a voided case, and that the voided case had already been in the
+	// current waiting state.
 	isWaitRepeated bool
 }
 
-// Step adds an entry that has just been applied to c, and returns who vouches for it.
+// Step updates the ledger with e, the entry that has just been applied to c. It returns the attester of e: the party,
+// such as the applicant or the office itself, who can confirm that what e records really happened.
 func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 	if e.Kind == journal.Opened {
 		l.OriginalDues = inheritedOriginalDues(c.Predecessor.OriginalDues)
@@ -66,7 +80,11 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 	return move.AttestedBy
 }
 
-// follow brings the first promise of one deadline up to date after an entry.
+// follow updates the ledger's record of one timer after entry e. The record (promise, in the code) holds the timer's
+// original due date and every postponement of that date. It is created when the timer first has a due date.
+//
+// If e has made the due date later, follow adds a postponement. That is a copy of the move parameter, with the new date
+// filled in. If e undoes earlier entries, follow removes their postponements.
 func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move journal.Postponement) {
 	i := slices.IndexFunc(l.OriginalDues, func(p journal.OriginalDue) bool { return p.Timer == timer.Name })
 	if i < 0 {
@@ -79,7 +97,9 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 	}
 
 	promise := &l.OriginalDues[i]
-	promise.Due = calendar.Earliest(promise.Due, timer.FirstDue) // an earlier receipt counts even during a pause
+	// Correcting the time of receipt to an earlier time brings the original due date forward. Read timer.FirstDue, the
+	// due date without any pauses, because a paused timer may have no Due.
+	promise.Due = calendar.Earliest(promise.Due, timer.FirstDue)
 	if e.TakesBack > 0 {
 		isUndone := func(d journal.Postponement) bool { return d.Entry >= e.TakesBack }
 		promise.Postponements = slices.DeleteFunc(promise.Postponements, isUndone)
@@ -92,13 +112,22 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 		promise.MoveDate(move)
 		promise.NextAttester = ""
 	case timer.Paused() && move.AttestedBy == journal.AttestedByOffice && promise.GainsInPause(e):
-		// The gain shows only when the pause ends, and whoever ends it cannot vouch for that.
+		// The office has gained time during a pause, but the new due date is known only when the pause ends. Attribute
+		// that postponement to the office, because whoever ends the pause cannot attest to it.
 		promise.NextAttester = journal.AttestedByOffice
 	}
 }
 
-// vouch returns who vouches for an entry. What the engine does at once because of a command or an answer rests on the
-// same word as that.
+// vouch returns the attester of entry e: the party who can confirm that what e records really happened. This matters if
+// e postpones a due date, because the office gains from the postponement. The attester is:
+//
+//   - the applicant, if they acted personally, and not with the code on the receipt, which the office knows too;
+//   - another district, if it answered a request;
+//   - the procedure, if a wait that it prescribes ran out;
+//   - otherwise only the office itself.
+//
+// An automatic transition that immediately follows a command or a child case's answer has the same attester as that
+// cause. vouch remembers the cause's attester in l.cause.
 func (l *OriginalDueLedger) vouch(c *Case, e *journal.Entry) journal.Attester {
 	attester := journal.AttestedByOffice
 	isConsequence := e.Actor == journal.Engine && e.At.Equal(l.causeAt) && (e.IsTransition() || e.Kind == journal.Supplied)
@@ -111,7 +140,9 @@ func (l *OriginalDueLedger) vouch(c *Case, e *journal.Entry) journal.Attester {
 		attester = journal.AttestedByApplicant
 	case e.Kind == journal.ChildEnded:
 		attester = c.AttesterOfAnswer(c.Child(e.Child.ID))
-	case endsWaitForDate && l.isWaitRepeated && e.Rules >= applicationEdition: // the procedure prescribes only one
+	// This case replaces a voided case that had already been in this wait. The procedure prescribes the wait only once,
+	// so only the office attests to the repetition.
+	case endsWaitForDate && l.isWaitRepeated && e.Rules >= applicationEdition:
 	case endsWaitForDate && !isUnanswered:
 		attester = journal.AttestedByProcedure
 	case isConsequence:
@@ -125,12 +156,17 @@ func (l *OriginalDueLedger) vouch(c *Case, e *journal.Entry) journal.Attester {
 	return attester
 }
 
-// AttesterOfAnswer returns who vouches for the end of a request.
+// AttesterOfAnswer returns who can confirm how long the case had to wait for another office. The child parameter is the
+// request to that office, and must have ended.
+//
+// If the procedure prescribed the request and another district answered it, that district is the attester. If such a
+// request timed out, the procedure is the attester. Otherwise only the case's own office vouches for the wait, as when
+// the request stayed in the same district or was declined or recalled.
 func (c *Case) AttesterOfAnswer(child *Child) journal.Attester {
 	switch {
 	case child.District == c.District, child.AtDesk != "", child.IsDeclined, child.IsRecalled:
 		return journal.AttestedByOffice
-	case child.IsBinding: // the office chose whom to ask, and for how long
+	case child.IsBinding: // an officer chose whom to ask, and for how long
 		return journal.AttestedByOffice
 	case child.IsSilent:
 		return journal.AttestedByProcedure
@@ -138,8 +174,9 @@ func (c *Case) AttesterOfAnswer(child *Child) journal.Attester {
 	return journal.AttestedByOtherDistrict
 }
 
-// inheritedOriginalDues returns a deep copy of the first promises of an earlier case, whose entries mean nothing in
-// the next.
+// inheritedOriginalDues returns a deep copy of an earlier case's original due dates, for a new case that continues the
+// earlier case. Every postponement is attributed to entry 1, the new case's opening, because the earlier case's
+// sequence numbers mean nothing in the new journal.
 func inheritedOriginalDues(earlier []journal.OriginalDue) (promises []journal.OriginalDue) {
 	for _, promise := range earlier {
 		promise.Postponements = append([]journal.Postponement(nil), promise.Postponements...)
@@ -151,7 +188,8 @@ func inheritedOriginalDues(earlier []journal.OriginalDue) (promises []journal.Or
 	return promises
 }
 
-// noteOriginalDues keeps track of the first promises, and of who vouches for the ending.
+// noteOriginalDues adds entry e to p.ledger, which tracks the original due dates. If e ends the case, it also saves who
+// can attest to that ending.
 func (p *PredecessorBuilder) noteOriginalDues(e *journal.Entry) {
 	attester := p.ledger.Step(&p.c, e)
 	if e.Outcome != "" {
@@ -159,8 +197,12 @@ func (p *PredecessorBuilder) noteOriginalDues(e *journal.Entry) {
 	}
 }
 
-// originalDuesToInherit returns Predecessor.OriginalDues. A matter that was granted, or is still being worked on,
-// leaves none.
+// originalDuesToInherit returns the original due dates that a new case inherits from the earlier case, so that applying
+// again does not hide how long the applicant has waited. It returns nil if the earlier case was granted, was voided as
+// a duplicate, or is still open and has issued no refusal.
+//
+// The new case's due date will count as a postponement. Each result's NextAttester says who can confirm the reason for
+// that postponement, which is the ending of the earlier case.
 func (p *PredecessorBuilder) originalDuesToInherit() []journal.OriginalDue {
 	isAtWork := !p.c.Ended() && !p.isRefused
 	if isAtWork || p.c.Outcome == procedure.Done || p.c.IsDuplicate() {
@@ -168,7 +210,7 @@ func (p *PredecessorBuilder) originalDuesToInherit() []journal.OriginalDue {
 	}
 
 	attester := p.endingAttester
-	if p.isRefused { // the applicant may have ended the case, but only by collecting the refusal
+	if p.isRefused { // even if the applicant ended the case, that was only by collecting the office's refusal
 		attester = journal.AttestedByOffice
 	}
 	promises := inheritedOriginalDues(p.ledger.OriginalDues)

@@ -8,15 +8,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// MayIssueDecision reports whether a move of the case's state can issue a result or a refusal.
+// MayIssueDecision reports whether the case is about to be decided: some transition of its current state can issue the
+// result (such as a permit) or a refusal of the application. m is the case's procedure.
 func (c *Case) MayIssueDecision(m *procedure.Machine) bool {
 	return c.Started() && slices.ContainsFunc(m.State(c.State).Transitions, func(trans *procedure.Transition) bool {
 		return trans.MayIssue(procedure.Result) || trans.MayIssue(procedure.Refusal)
 	})
 }
 
-// trackOutdated notes which documents and which number of a result date from before the last reissue. What the entry
-// brings counts as new, even if it is the reissue itself.
+// trackOutdated updates c.Fold.Outdated for entry e, whose values must not have been applied yet.
+//
+// A reissue is a transition that withdraws an incorrect result so that the office can issue a new result. It marks all
+// the case's documents and the result's number as outdated. A document or number stops being outdated when an entry
+// supplies it again, even if that entry is the reissue itself.
 func (c *Case) trackOutdated(e *journal.Entry) {
 	fold := &c.Fold
 	if e.Kind == journal.Moved && e.Event == procedure.ReissueEvent && fold.HasResult {
@@ -34,19 +38,21 @@ func (c *Case) trackOutdated(e *journal.Entry) {
 	})
 }
 
-// IsWithdrawn reports whether a name is that of the result's number or of a document of the office, and the case has
-// not got it anew since a reissue. What the applicant handed in remains valid.
+// IsWithdrawn reports whether the named document or field is invalid because the office is reissuing an incorrect
+// result, and has not supplied a replacement yet. A reissue withdraws the result's number and the documents that the
+// office wrote. The applicant's documents remain valid. m is the case's procedure.
 func (c *Case) IsWithdrawn(m *procedure.Machine, name string) bool {
 	return slices.Contains(c.Fold.Outdated, name) && (name == procedure.ResultNumber || m.IsOfficesOwn(name))
 }
 
-// issuedRefusal says when a move issued a refusal, and who made that move.
+// issuedRefusal records when the office refused the application, and which actor issued the refusal.
 type issuedRefusal struct {
 	at time.Time
 	by string
 }
 
-// trackRefusal keeps the first issue of a refusal, until a reissue or a result withdraws it.
+// trackRefusal updates f.refusal for entry e. It records the first entry that issues a refusal of the application. The
+// record is cleared when the office withdraws that refusal by a reissue, or issues a result after all.
 func (f *FoldState) trackRefusal(e *journal.Entry) {
 	isReissue := e.Kind == journal.Moved && e.Event == procedure.ReissueEvent
 	if isReissue || slices.Contains(e.Issued, procedure.Result) {
@@ -57,5 +63,6 @@ func (f *FoldState) trackRefusal(e *journal.Entry) {
 	}
 }
 
-// RefusedAt returns when the refusal that stands was issued, or zero. The case may stay open until it is handed over.
+// RefusedAt returns when the office refused the application. It returns zero if no refusal was issued, or if the
+// refusal has been withdrawn. A refused case may stay open until the applicant collects the refusal.
 func (c *Case) RefusedAt() time.Time { return c.Fold.refusal.at }

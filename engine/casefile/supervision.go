@@ -9,32 +9,37 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Prompt is a reminder or a request for an explanation, to which nobody has responded yet. A
-// reminder ends when an officer acts on the case or it changes hands, and a request when the
-// officer explains.
+// Prompt is a reminder, or a request for an explanation, that a unit head has sent about a case and that is still open.
+// A reminder is closed when an officer works on the case, or when the case changes its state or assignee. A request is
+// closed when the officer gives the explanation.
 type Prompt struct {
 	// Seq is the sequence number of the entry that made the prompt.
 	Seq int64
 	// At is the time of that entry.
 	At time.Time
-	// Kind is Reminded or Asked.
+	// Kind is [journal.Reminded] or [journal.Asked].
 	Kind journal.Kind
-	// By is the id of the leader.
+	// By is the ID of the unit head who sent the prompt.
 	By string
-	// Officer is whom it addresses. It is "" for a reminder to a unit in which nobody has claimed
-	// the case.
+	// Officer is the ID of the officer to whom the prompt was sent. It is "" for a reminder to a unit in which no
+	// officer has the case.
 	Officer string
 }
 
-// OpenAnswer ties a person to an answer that no leader has accepted or returned: they gave it,
-// or its finding names them. The first one of an answer is its author.
+// OpenAnswer links one person to an answer that awaits review. An answer is an officer's explanation of a case, or a
+// response to a finding (a detected problem, such as buck-passing). It is open until a unit head accepts or returns it.
+// Seq is the entry that holds the answer.
+//
+// Nobody may review an answer if they gave it or are named in its findings. An answer has one OpenAnswer for each of
+// those people, and the author's comes first.
 type OpenAnswer struct {
 	Seq    int64
-	kind   journal.Kind // Answered or Explained
+	kind   journal.Kind // journal.Answered or journal.Explained
 	Person string
 }
 
-// applySupervision keeps track of the open prompts and answers, and of who is excluded.
+// applySupervision applies e to the records by which unit heads supervise the case: open reminders and requests for
+// explanations (c.Prompts), answers that await review, and officers barred from a confidential case.
 func (c *Case) applySupervision(e *journal.Entry) {
 	switch e.Kind {
 	case journal.Reminded, journal.Asked:
@@ -52,30 +57,33 @@ func (c *Case) applySupervision(e *journal.Entry) {
 	}
 }
 
-// addPrompt adds the prompt that an entry makes. It replaces an earlier reminder, or an earlier request to the
-// same officer.
+// addPrompt records that entry e sends officer a reminder or a request for an explanation, as kind says. A reminder
+// replaces any earlier reminder. A request replaces any earlier request to the same officer.
 func (c *Case) addPrompt(e *journal.Entry, kind journal.Kind, officer string) {
 	c.endPrompts(kind, officer)
 	c.Prompts = append(c.Prompts, Prompt{Seq: e.Seq, At: e.At, Kind: kind, By: e.Actor, Officer: officer})
 }
 
-// endPrompts removes the request to an officer or, for the kind Reminded, the reminder, whomever it addresses.
+// endPrompts closes a unit head's open reminder or request, by removing it from c.Prompts. If kind is journal.Asked, it
+// removes the request for an explanation that was sent to the given officer. If kind is journal.Reminded, it removes
+// the reminder to work on the case, whoever received it.
 func (c *Case) endPrompts(kind journal.Kind, officer string) {
 	c.Prompts = slices.DeleteFunc(c.Prompts, func(p Prompt) bool {
 		return p.Kind == kind && (kind == journal.Reminded || p.Officer == officer)
 	})
 }
 
-// endsReminder reports whether an entry, which the case does not reflect yet, is an officer's work on the case or
-// gives the case to somebody else.
+// endsReminder reports whether entry e makes a unit head's reminder to work on the case obsolete. It does if e records
+// an officer's work, or changes the state or the assignee. e must not have been applied yet.
 func (c *Case) endsReminder(e *journal.Entry) bool {
 	changesHands := e.Kind.ChangesState() || e.Assignee.Unit != c.Assignee.Unit || e.Assignee.Officer != c.Assignee.Officer
 	isWork := e.ByOfficer() && !e.Kind.IsAnnotation()
 	return changesHands || isWork
 }
 
-// rememberPassers records who had the case and who acted, if e forwards, releases, assigns or transfers the case. These
-// officers may have made no move, but a finding can name them, so a leader must be able to ask them.
+// rememberPassers records in c.Fold.Passers who passed the case on, if e forwards, releases, assigns or transfers it.
+// It records both e's actor and the officer who had the case. These officers may never have made a transition, but they
+// can be suspected of passing the buck. A unit head must therefore be able to ask them for an explanation.
 func (c *Case) rememberPassers(e *journal.Entry) {
 	isPass := e.Kind == journal.Forwarded || e.Kind == journal.Released || e.Kind == journal.Assigned || e.Event == journal.EventTransfer
 	if !isPass {
@@ -88,10 +96,12 @@ func (c *Case) rememberPassers(e *journal.Entry) {
 	}
 }
 
-// addOpenAnswer records that the answer in an entry awaits review, with everybody who may not review it.
+// addOpenAnswer records that the explanation or response to a finding in entry e awaits review by a unit head. It adds
+// an [OpenAnswer] for each person who may not do that review: the author, a substitute who acted for the author, and
+// the officers named in the findings.
 func (c *Case) addOpenAnswer(e *journal.Entry) {
 	author := cmp.Or(e.For, e.Actor)
-	// An explanation fulfils a leader's request, so its author no longer owes one. An answer to a finding does not.
+	// An explanation closes the head's request for it. A response to a finding does not.
 	if e.Kind == journal.Explained {
 		c.endPrompts(journal.Asked, author)
 	}
@@ -99,7 +109,8 @@ func (c *Case) addOpenAnswer(e *journal.Entry) {
 	people := []string{author, e.Actor} // the author must come first; see OpenAnswer
 	for i := range e.Questions {
 		for _, party := range e.Questions[i].Parties {
-			// A party may be a whole unit, which bars nobody more. The author fills its place, and is kept only once.
+			// A party without an officer is a whole unit, and bars nobody. Use the author as a placeholder, since
+			// duplicates are dropped below.
 			people = append(people, cmp.Or(party.Officer, author))
 		}
 	}
@@ -112,8 +123,8 @@ func (c *Case) addOpenAnswer(e *journal.Entry) {
 	}
 }
 
-// closeAnswer ends the review of the answer that an entry accepts or returns. The author of a returned explanation
-// is asked again.
+// closeAnswer applies entry e, in which a unit head accepts or returns an answer that awaited review; see [OpenAnswer].
+// If e returns an explanation as unsatisfactory, its author is asked to explain again.
 func (c *Case) closeAnswer(e *journal.Entry) {
 	answer := c.Fold.OpenAnswer(e.Answer)
 	if e.Kind == journal.AnswerReturned && answer != nil && answer.kind == journal.Explained {
@@ -122,7 +133,9 @@ func (c *Case) closeAnswer(e *journal.Entry) {
 	c.Fold.Answers = slices.DeleteFunc(c.Fold.Answers, func(a OpenAnswer) bool { return a.Seq == e.Answer })
 }
 
-// OpenAnswer returns the open answer of an entry with its author, or nil.
+// OpenAnswer looks up the answer in entry seq, which is an officer's explanation of the case or response to a detected
+// problem. It returns the record that names the answer's author. It returns nil unless the entry holds an answer that
+// awaits a unit head's review.
 func (f *FoldState) OpenAnswer(seq int64) *OpenAnswer {
 	if i := slices.IndexFunc(f.Answers, func(a OpenAnswer) bool { return a.Seq == seq }); i >= 0 {
 		return &f.Answers[i]
@@ -130,19 +143,21 @@ func (f *FoldState) OpenAnswer(seq int64) *OpenAnswer {
 	return nil
 }
 
-// IsAsked reports whether an officer owes an explanation of the case.
+// IsAsked reports whether a unit head has asked officer to explain the case, and officer has yet to do so.
 func (c *Case) IsAsked(officer string) bool {
 	return slices.ContainsFunc(c.Prompts, func(p Prompt) bool { return p.Kind == journal.Asked && p.Officer == officer })
 }
 
-// MayRuleOn reports whether an officer may rule on the time of an existing unit. They must head a unit above it or, if
-// there is none, the unit itself.
+// MayRuleOn reports whether officer may make a ruling about unit, which must not be nil. A ruling is a decision to
+// excuse a delay, or to charge the delay to a unit. The officer must head a unit above unit. For a top-level unit, the
+// officer must be its own head.
 func MayRuleOn(org *organisation.View, officer string, unit *organisation.Unit) bool {
 	return org.Oversees(officer, cmp.Or(unit.Parent, unit.ID))
 }
 
-// checkRulingEntry returns why an entry's Ruling is malformed, or "". Apply calls it for entries of every kind. Decide
-// refuses such input in checkRulingInput, so this is a safeguard against a damaged or forged journal.
+// checkRulingEntry validates e.Ruling, a unit head's decision to excuse a delay or charge it to a unit. It returns a
+// description of the problem, or "" if e is valid. [Apply] calls it for entries of every kind. Package decider never
+// writes an invalid ruling, so this check only guards against a damaged or forged journal.
 func checkRulingEntry(e *journal.Entry) string {
 	ruling := e.Ruling
 	if (e.Kind == journal.Ruled) != (ruling != nil) {

@@ -10,24 +10,36 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// HasExtraDocument reports whether an earlier request named the extra document.
+// HasExtraDocument reports whether name identifies an extra document that the office has requested from the applicant
+// in this case. An extra document is one that the procedure does not declare, and that an officer described in free
+// text; see [journal.ExtraDocumentName].
 func (c *Case) HasExtraDocument(name string) bool {
 	n := journal.ExtraDocumentNumber(name)
 	return n > 0 && n <= c.ExtraDocuments
 }
 
-// StillLacked returns the documents that the opening lacked, and that the case has not received since.
+// StillLacked returns the names of the documents that were recorded as missing when the case was opened, and that have
+// not arrived since. It omits documents that m, the case's procedure, no longer declares.
 func (c *Case) StillLacked(m *procedure.Machine) []string {
 	return slices.DeleteFunc(slices.Clone(c.Fold.LackedAtOpening), func(name string) bool {
-		isDropped := m.Document(name) == nil // by a migration
+		isDropped := m.Document(name) == nil // removed by a migration to another version
 		return isDropped || journal.FindDocument(c.Documents, name) != nil
 	})
 }
 
-// deskEdition is the first rules edition in which a request for documents can be repeated or taken back.
+// deskEdition is the first [journal.RulesEdition] in which an office can repeat or take back a request to the applicant
+// for documents.
 const deskEdition = 7
 
-// recordUploads keeps track of the documents that may be requested again. e must not have been applied yet.
+// recordUploads updates c.Fold.Uploaded for entry e, which must not have been applied yet. The list names the requested
+// documents (c.Lacks) that the applicant has just sent online. No officer has checked those files, so the office may
+// request them once more; see [Case.IsRepeatedRequest].
+//
+// The list is cleared when:
+//
+//   - an officer makes a transition while the case is still in the state that waits for the applicant;
+//   - the case leaves the step that follows the wait; or
+//   - the office has repeated the request.
 func (c *Case) recordUploads(e *journal.Entry) {
 	if e.Kind != journal.Moved && e.Kind != journal.Stayed {
 		return
@@ -36,8 +48,8 @@ func (c *Case) recordUploads(e *journal.Entry) {
 		c.Fold.hasRepeatedRequest = true
 	}
 
-	// The applicant's move may stay in the wait, which an automatic move then leaves. The uploads outlast that move,
-	// because still no officer has seen them.
+	// The applicant's upload may leave the case in the waiting state, from which an automatic transition then takes it.
+	// Keep the list across that transition, because no officer has seen the files yet.
 	isInWait := c.Wait == procedure.WaitsForApplicant || c.Supplied
 	deskTakesIn := isInWait && journal.IsOfficer(e.Actor)
 	movesOn := !isInWait && e.Kind == journal.Moved
@@ -50,32 +62,42 @@ func (c *Case) recordUploads(e *journal.Entry) {
 	}
 }
 
-// IsRepeatedRequest reports whether e only asks again for documents that the applicant has just sent online. A case
-// allows one such request despite at_most. c is the case before e.
+// IsRepeatedRequest reports whether entry e asks the applicant again for documents that they have just sent online, and
+// for nothing else. An office does this if a file is unreadable, for example. A procedure may limit how often documents
+// can be requested (at_most), but one such repetition is allowed beyond that limit. The entry must not have been
+// applied yet.
 func (c *Case) IsRepeatedRequest(e *journal.Entry) bool {
 	return e.Rules >= deskEdition && slices.Contains(e.Issued, procedure.SupplementRequest) && c.AreUploaded(e.Lacks)
 }
 
-// AreUploaded reports whether documents is not empty, and all of them may be requested again.
+// AreUploaded reports whether the applicant has just sent all the named documents online, so that the office may
+// request them again; see [Case.IsRepeatedRequest]. It returns false if documents is empty.
 func (c *Case) AreUploaded(documents []string) bool {
 	isOther := func(name string) bool { return !slices.Contains(c.Fold.Uploaded, name) }
 	return len(documents) > 0 && !slices.ContainsFunc(documents, isOther)
 }
 
-// Supply is the end of a wait for the applicant. Its time can be corrected like the receipt of the application.
+// Supply records that a wait for the applicant ended because the applicant responded, usually by supplying documents.
+// It holds what is needed to correct the time of that response later, as when an officer entered the documents a day
+// after they arrived.
 type Supply struct {
 	Seq int64
-	// came is when the applicant came. It lies between the start of the wait and the entry.
+	// Awaited is when the wait began, Came is when the applicant responded, and Entered is when entry Seq recorded the
+	// response. Came lies between the other two times.
 	Awaited, Came, Entered time.Time
 	Assignee               journal.Assignee
-	// Timers has the Timer, Kind and Run of each declared timer that started or resumed when the applicant came.
+	// Timers lists the declared timers that started or resumed at Came. Only the Timer, Kind and Run of each element
+	// are used.
 	Timers []sla.Change
 }
 
-// IsCorrectable reports whether the applicant can have come at any other time.
+// IsCorrectable reports whether s.Came, the time at which the applicant responded, could be corrected to another time.
+// It returns false if the response was entered at the very instant at which the wait began.
 func (s Supply) IsCorrectable() bool { return s.Entered.After(s.Awaited) }
 
-// moveTimer lets a timer start or resume at another time than s.came.
+// moveTimer adjusts timer t when an officer corrects the time at which the applicant responded, from s.Came to the
+// given time. If t started or resumed with that response, it now starts or resumes at the corrected time. Any other
+// timer is unchanged.
 func (s *Supply) moveTimer(t *sla.Timer, to time.Time) {
 	for _, began := range s.Timers {
 		switch {
@@ -88,7 +110,9 @@ func (s *Supply) moveTimer(t *sla.Timer, to time.Time) {
 	}
 }
 
-// recordSupply remembers an entry that is not applied yet, if it ends a wait because the applicant came.
+// recordSupply appends a [Supply] to c.Fold.Supplies if entry e ends a wait because the applicant responded, as by
+// bringing documents. The record allows an officer to correct the time of the response later. It therefore lists the
+// timers that started or resumed at that time, which such a correction must move. e must not have been applied yet.
 func (c *Case) recordSupply(e *journal.Entry) {
 	leadsOn := e.Kind == journal.Moved && e.Outcome == "" && journal.IsPerson(e.Actor) && e.Event != procedure.ReissueEvent
 	if c.Wait != procedure.WaitsForApplicant || (!leadsOn && e.Kind != journal.Supplied) {
@@ -110,7 +134,8 @@ func (c *Case) recordSupply(e *journal.Entry) {
 	c.Fold.Supplies = append(slices.Clip(c.Fold.Supplies), supplied)
 }
 
-// supplyCorrectedBy returns the supply whose time an entry corrects, or nil.
+// supplyCorrectedBy finds the [Supply] to which entry e refers, if e corrects the time at which the applicant supplied
+// documents. It returns nil if e is any other entry, or if the case has no such Supply.
 func (c *Case) supplyCorrectedBy(e *journal.Entry) *Supply {
 	for i := range c.Fold.Supplies {
 		if supplied := &c.Fold.Supplies[i]; e.Correction != nil && supplied.Seq == e.Correction.Supply {

@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// PassedDeadline is an Expired, TargetMissed or Warned entry that is still in force.
+// PassedDeadline remembers a journal entry of kind Expired, TargetMissed or Warned that has not been retracted. The
+// case keeps these records so that the same expiry or warning is not written twice.
 type PassedDeadline struct {
 	Seq  int64
 	At   time.Time
@@ -16,18 +17,23 @@ type PassedDeadline struct {
 	Limit sla.Limit // the timer's limit at that time
 }
 
-// isLimitExpiry reports whether the entry records that a timer's own limit ran out, and not a promised date.
+// isLimitExpiry reports whether p records that a timer's time limit expired. It returns false for the passing of a date
+// that was promised in an apology, which is also recorded as an Expired entry.
 func (p *PassedDeadline) isLimitExpiry() bool {
 	return p.Kind == journal.Expired && p.Class != journal.PromiseBroken
 }
 
-// IsOverdue reports whether the entry records that an office was late.
+// IsOverdue reports whether p records that an office missed a time limit. It returns false for a warning, a missed
+// target, a broken promise and the end of a wait.
 func (p *PassedDeadline) IsOverdue() bool {
 	return p.Kind == journal.Expired && p.Class == journal.Overdue
 }
 
-// applyDeadline remembers an expiry, missed target or warning, so that it is not
-// recorded twice.
+// applyDeadline applies e, an entry of kind Expired, TargetMissed or Warned. It remembers the entry, so that the same
+// event is not written to the journal twice. It also sets the timer's Expired or TargetMissed flag, as appropriate.
+//
+// An Expired entry of class PromiseBroken sets no flag. It records only that a date promised in an apology has passed,
+// and that date is not the timer's due date.
 func (c *Case) applyDeadline(e *journal.Entry) {
 	timer := c.Timer(e.Deadline.Timer)
 	switch {
@@ -46,8 +52,9 @@ func (c *Case) applyDeadline(e *journal.Entry) {
 	})
 }
 
-// retractDeadline drops a passed deadline, so that it can be recorded again. The record of an overdue run outlives that
-// run, so the timer may be in a later run by now. The test for a missing timer is a safeguard.
+// retractDeadline applies e, an entry that withdraws an earlier expiry, missed target or warning, as when a corrected
+// calendar moves the due date. The case forgets the earlier entry, so that the deadline can be recorded again when it
+// really passes. An expiry can be retracted even if its timer has since stopped or restarted.
 func (c *Case) retractDeadline(e *journal.Entry) {
 	fold := &c.Fold
 	i := fold.indexOfDeadline(e.Deadline.Retracts)
@@ -55,27 +62,28 @@ func (c *Case) retractDeadline(e *journal.Entry) {
 	fold.Deadlines = append(fold.Deadlines[:i], fold.Deadlines[i+1:]...)
 
 	timer := c.Timer(passed.Timer)
-	// A past limit is one that a new run, an extension or a new date has replaced. If the expiry was that of such a
-	// limit, it must no longer count as late.
+	// If the expiry belongs to a limit that has since been replaced by a restart, an extension or a new date, that past
+	// limit must no longer count as late.
 	if timer != nil && passed.isLimitExpiry() {
 		timer.ClearLateness(passed.Run, passed.Seq)
 	}
 
-	// The flags below belong to the timer's latest run, so the deadline of an earlier run must not clear them. Nor does
-	// a lift clear them once that run has stopped; sla.Recount does that.
+	// The flags below describe the timer's latest run, which is the period since it last started. Leave them alone if
+	// the deadline belongs to an earlier run. Also leave them if the timer has stopped, because an sla.Recalculate
+	// change then clears Expired.
 	if !timer.IsInRun(passed.Run) {
 		return
 	}
 	switch {
 	case passed.isLimitExpiry():
-		// The lifted expiry may be that of a past limit, while the present limit has run out too.
+		// Keep the flag if the retracted expiry belongs to a past limit, and the current limit has expired too.
 		timer.Expired = timer.Expired && fold.HasOwnExpiry(timer)
 	case passed.Kind == journal.TargetMissed:
 		timer.TargetMissed = false
 	}
 }
 
-// indexOfDeadline returns the index in deadlines of the entry seq, or -1.
+// indexOfDeadline returns the index in f.Deadlines of the record for entry seq, or -1 if there is none.
 func (f *FoldState) indexOfDeadline(seq int64) int {
 	for i := range f.Deadlines {
 		if f.Deadlines[i].Seq == seq {
@@ -85,8 +93,11 @@ func (f *FoldState) indexOfDeadline(seq int64) int {
 	return -1
 }
 
-// pruneDeadlines drops the warnings, targets and expired waits of ended runs, which nothing can lift or
-// read any more. Overdue records stay, because a corrected calendar may lift them and guards read them.
+// pruneDeadlines removes the records of past warnings and expiries from f.Deadlines once their timer has stopped or
+// restarted. It is called when the case enters a state or ends.
+//
+// A record is always kept if it shows that an office was overdue. A corrected calendar may yet retract such a record,
+// and the conditions of transitions can read it.
 func (f *FoldState) pruneDeadlines(c *Case) {
 	kept := f.Deadlines[:0]
 	for _, passed := range f.Deadlines {
@@ -97,8 +108,12 @@ func (f *FoldState) pruneDeadlines(c *Case) {
 	f.Deadlines = kept
 }
 
-// HasWarned reports whether a warning was given for the due date in force, and whether it was
-// given at all in the current run.
+// HasWarned reports whether a warning of an approaching deadline has already been given for timer t, so that the caller
+// does not repeat it. The index parameter is the warning's position in the procedure's list of warnings.
+//
+// There are two results, because the due date can change. The first is true if the warning was given for t's current
+// due date. The second is true if it was given for any due date since t last started. A date that the office promised
+// in an apology is not a due date, and does not count for the second result.
 func (f *FoldState) HasWarned(t *sla.Timer, index int) (forDue, inRun bool) {
 	for i := range f.Deadlines {
 		passed := &f.Deadlines[i]
@@ -111,7 +126,8 @@ func (f *FoldState) HasWarned(t *sla.Timer, index int) (forDue, inRun bool) {
 	return forDue, inRun
 }
 
-// HasOwnExpiry reports whether an Expired entry refers to the limit that a timer has now, and not only to a past one.
+// HasOwnExpiry reports whether the journal records the expiry of t's current time limit. The expiry of an earlier
+// limit, which a restart, an extension or a new date has since replaced, does not count.
 func (f *FoldState) HasOwnExpiry(t *sla.Timer) bool {
 	for i := range f.Deadlines {
 		passed := &f.Deadlines[i]

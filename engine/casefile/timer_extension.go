@@ -10,38 +10,43 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// GrantedTime is time that an entry has added to one run of a timer, and that no correction has removed.
+// GrantedTime records one extension of a timer, so that an officer can later correct or remove the extension.
 type GrantedTime struct {
-	Seq   int64  // the move, or the opening that inherited the extension from a voided case
-	event string // of the move
-	state string // in which the move was made; "" if it was inherited
+	Seq   int64  // the entry that granted the extension, or the opening that inherited it from a voided case
+	event string // the event of the transition that granted the extension
+	state string // the state in which that transition was made; "" if the extension was inherited
 	Timer string
 	run   int
-	// IsFollow means that the timer is a step, which got the time together with a declared timer.
+	// IsFollow reports that Timer is the step timer, and that it gained this time as a side effect when another timer
+	// was extended.
 	IsFollow bool
-	// Added is the amount. gained is by how much it raised the limit, which may have had another kind of unit.
+	// Added is the amount that was granted. Gained is how much the timer's limit rose as a result, measured in the
+	// limit's unit, which may differ from the unit of Added.
 	Added, Gained calendar.Limit
 }
 
-// CorrectableExtension returns the latest extension of a timer's current run, and the rule of the move that granted
-// it. Both are nil if the timer has stopped or has no extension, if its limit can no longer contain that extension, or
-// if m has no such rule.
+// CorrectableExtension returns the extension of the named timer that an officer may still correct: the latest extension
+// since the timer last started. It also returns the rule of procedure m under which the extension was granted.
+//
+// Both results are nil if the timer has stopped or has no extension. They are also nil if a later correction or
+// migration has removed the rule, or has given the timer a new limit without the extension.
 func CorrectableExtension(m *procedure.Machine, c *Case, timer string) (*GrantedTime, *procedure.Extension) {
 	granted := c.latestExtension(timer)
 	if granted == nil {
 		return nil, nil
 	}
 
-	// A corrected value or a migration may have chosen a limit to which the extension could not be added; see
-	// withExtensions. Unit is 0 if the limit is no amount, such as a date. A limit in working minutes can contain an
-	// extension of any kind, converted into minutes.
+	// A correction or a migration may have given the timer a new limit. The extension survives that only if it can be
+	// added to the new limit; see withExtensions in package decider. It cannot be added to a fixed date (unit 0) or to
+	// a unit of another kind, except that any extension can be converted to working minutes.
 	unit := c.Timer(timer).Limit.Unit
 	if unit == 0 || (unit != calendar.WorkingMinute && unit.Kind() != granted.Gained.Unit.Kind()) {
 		return nil, nil
 	}
 
-	// Several states may have a move of that name, so the one in which it was made prevails. That state is unknown for
-	// an inherited extension, and a migration may have renamed it.
+	// Several states may have a transition with this event, so prefer the state in which the extension was granted.
+	// Fall back on the others, because that state is unknown for an inherited extension, and a migration may have
+	// renamed it.
 	var rule *procedure.Extension
 	for _, state := range m.States {
 		transition := state.Transition(granted.event)
@@ -55,7 +60,9 @@ func CorrectableExtension(m *procedure.Machine, c *Case, timer string) (*Granted
 	return granted, rule
 }
 
-// InheritedExtensions returns how often a move extended a timer of the voided cases that c replaces.
+// InheritedExtensions returns how many times the transition named event extended a timer in the voided (cancelled)
+// cases that c replaces. If the transition extended several timers, the result is the highest count for any one timer.
+// The count is needed so that voiding and re-entering a case does not reset the limit on the number of extensions.
 func (c *Case) InheritedExtensions(event string) (most int64) {
 	for i := range c.Predecessor.Timers {
 		var n int64
@@ -69,8 +76,9 @@ func (c *Case) InheritedExtensions(event string) (most int64) {
 	return most
 }
 
-// latestExtension returns the latest extension of a timer's current run, or nil. A step that has only followed a
-// declared timer has none.
+// latestExtension returns the latest extension of the named timer since it last started. It returns nil if there is
+// none, or if the timer has stopped. The step timer can also gain time as a side effect when another timer is extended;
+// latestExtension ignores such gains.
 func (c *Case) latestExtension(timer string) *GrantedTime {
 	for i, granted := range slices.Backward(c.Fold.Granted) {
 		if granted.Timer == timer && !granted.IsFollow && c.Timer(timer).IsInRun(granted.run) {
@@ -80,7 +88,9 @@ func (c *Case) latestExtension(timer string) *GrantedTime {
 	return nil
 }
 
-// FollowOf returns the time that the current step got together with a declared timer, from the entry seq, or nil.
+// FollowOf returns the extension that the current step gained as a side effect of entry seq, or nil if it gained none.
+// When an entry extends one of the case's overall timers, the current step may get the extra time too. A correction of
+// the first extension must then correct the step's extension as well.
 func (c *Case) FollowOf(seq int64) *GrantedTime {
 	for i, granted := range c.Fold.Granted {
 		if granted.Seq == seq && granted.IsFollow && c.StepTimer.IsInRun(granted.run) {
@@ -90,22 +100,29 @@ func (c *Case) FollowOf(seq int64) *GrantedTime {
 	return nil
 }
 
-// recordGranted notes the time that a change, which is not applied yet, grants to t or takes back.
+// recordGranted updates c.Fold.Granted, the list of extensions, for one change to timer t. The change belongs to entry
+// e, and must not have been applied to t yet. Only these kinds of change matter:
+//
+//   - Extend extends t.
+//   - Follow gives the step timer the time by which another timer was extended.
+//   - Inherit takes t over from a voided case, together with its extensions.
+//   - CorrectExtension changes or removes an extension.
 func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry) {
-	// Copies of the case share the list, so it is clipped before it grows.
-	// A limit or an amount of "same day" may have an N of 0, which means 1.
+	// Copies of the case share the list, so clip it before appending. A "same day" limit may have an N of 0, which
+	// means 1; hence the calls of max.
 	switch change.Kind {
 	case sla.Extend, sla.Follow:
 		granted := GrantedTime{Seq: e.Seq, event: e.Event, state: c.State, Timer: t.Name, run: t.Run, Added: change.Added}
 		granted.Gained = calendar.Limit{N: change.Limit.N - max(t.Limit.N, 1), Unit: change.Limit.Unit}
-		if change.Kind == sla.Follow { // this change may convert the limit, and Added is in the new unit
+		if change.Kind == sla.Follow { // Follow may convert the limit to another unit, and Added is in the new unit
 			granted.IsFollow = true
 			granted.Gained = change.Added
 		}
 		c.Fold.Granted = append(slices.Clip(c.Fold.Granted), granted)
 
 	case sla.Inherit:
-		// This case replaces a voided one. It takes over the extensions with the timer, so they can be corrected here.
+		// This case replaces a voided case. Take over the extensions with the timer, so that they can be corrected
+		// here.
 		for _, past := range c.Predecessor.InheritedTimer(t.Name).Extensions() {
 			granted := GrantedTime{Seq: e.Seq, event: past.ExtendedBy, Timer: t.Name, run: past.Run, Added: past.Added}
 			granted.Gained = calendar.Limit{N: max(past.Added.N, 1), Unit: past.Added.Unit}
@@ -117,22 +134,25 @@ func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry)
 	}
 }
 
-// correctGranted replaces or removes the time that a sla.CorrectExtension names. The change is not applied yet.
+// correctGranted updates the records of an extension for change, whose kind is sla.CorrectExtension. It sets the
+// extension's amount to change.Added, or removes the extension if change.Added is zero. change must not have been
+// applied to timer yet.
 func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 	index := -1
-	for i, granted := range c.Fold.Granted { // an opening may inherit several extensions, of which the last is meant
+	// Take the last match, because one opening entry may inherit several extensions.
+	for i, granted := range c.Fold.Granted {
 		if granted.Seq == change.Extension && granted.Timer == timer.Name && granted.run == timer.Run {
 			index = i
 		}
 	}
-	if index < 0 { // the timer is a step that began with or after the extension, and was only measured by it
+	if index < 0 { // no record exists for a step that began with or after the extension
 		return
 	}
 
 	c.Fold.Granted = slices.Clone(c.Fold.Granted) // copies of the case share the list
 	granted := &c.Fold.Granted[index]
-	// A case that replaces this one reads the extensions from a declared timer's past limits. It does not inherit the
-	// step.
+	// Correct timer.Past too, because a case that replaces this one inherits the extensions from there. The step timer
+	// is never inherited.
 	if timer.Name != sla.StepTimer {
 		timer.CorrectPastExtension(change.Added)
 	}
@@ -147,13 +167,19 @@ func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 	granted.Added = change.Added
 	if granted.Gained.Unit.Kind() == timer.Limit.Unit.Kind() {
 		granted.Gained.N += change.Limit.N - timer.Limit.N
-	} else { // the limit has been converted since, so the amount is all that is known; see withoutGain
+	} else {
+		// The limit has since been converted to another unit, so only the granted amount is known; see withoutGain in
+		// package decider.
 		granted.Gained = change.Added
 	}
 }
 
-// giveTransitionBack stops counting the move that granted a removed extension, unless it also extended another timer. The
-// move of an inherited extension was made in the voided case, and is not among the counts of this one.
+// giveTransitionBack is called after a correction has removed an extension of a timer. A procedure can limit how often
+// the extending transition is made, and a mistake should not use up that allowance. giveTransitionBack therefore
+// subtracts one from the transition's count.
+//
+// It does nothing if the same entry still extends another timer. It also does nothing if the removed time was never
+// counted here, because it was inherited from a voided case or was only a side effect of another extension.
 func (c *Case) giveTransitionBack(removed *GrantedTime) {
 	isOfSameTransition := func(granted GrantedTime) bool { return granted.Seq == removed.Seq && !granted.IsFollow }
 	isInherited := removed.state == ""

@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// assigneeRoleTitle returns the title of the role in which the case is held.
+// assigneeRoleTitle returns the display title of the role that must act on the case. If any officer of the assigned
+// unit may act (organisation.AnyRole), it returns the title of the role that owns the current state.
 func (d *env) assigneeRoleTitle() i18n.Text {
 	if d.c.Assignee.Role == organisation.AnyRole {
 		return d.m.Role(d.m.State(d.c.State).Owner).Title
@@ -18,7 +19,8 @@ func (d *env) assigneeRoleTitle() i18n.Text {
 	return d.m.Role(d.c.Assignee.Role).Title
 }
 
-// withUnitDetails returns h with its unit's current division and level.
+// withUnitDetails returns a copy of h with the division and level of its unit filled in from the district's current
+// organisation. If the unit does not exist, h is returned unchanged.
 func (d *env) withUnitDetails(h journal.Assignee) journal.Assignee {
 	if unit := d.view.Unit(h.Unit); unit != nil {
 		h.Division = unit.Division
@@ -27,36 +29,41 @@ func (d *env) withUnitDetails(h journal.Assignee) journal.Assignee {
 	return h
 }
 
-// nextAssignee returns who holds the case after a transition. named is the unit that the command names, or "".
+// nextAssignee returns the unit, and perhaps the officer, that gets the case after a planned transition. The result is
+// zero if the transition ends the case.
+//
+// The named parameter is the unit that the command asks for, or "". nextAssignee returns a refusal if that unit is not
+// allowed, or if no unit can be chosen.
 func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assignee, error) {
 	to := next.to
-	// Nobody holds an ended case, so a named unit is refused rather than silently ignored.
+	// An ended case has no assignee, so refuse a named unit rather than silently ignore it.
 	if to.Final() {
 		if named != "" {
 			return journal.Assignee{}, d.refuseUnit(casefile.UnitName)
 		}
 		return journal.Assignee{}, nil
 	}
-	// The district's bindings of roles do not apply to some opinions, such as one that another district has asked for.
-	// The unit that was asked holds those.
+	// Some requests for an opinion, such as those from another district, go to the unit that was asked, whether or not
+	// that unit has the state's role.
 	if d.isHeldInAnyRole() {
 		return d.askedAssignee(next, named)
 	}
 
 	bound := d.c.UnitsFor(d.m, d.view, to.Owner)
-	named = d.view.CurrentUnit(named) // the successor, if the unit has been dissolved
+	named = d.view.CurrentUnit(named) // if the unit has been dissolved, use its successor
 	if next.choice.isAutomatic && !slices.Contains(bound, named) {
-		named = "" // a parent may name a unit that is not bound here
+		named = "" // a parent case may name a unit that does not have the role here
 	}
 	last := d.defaultUnit(to.Owner, bound)
-	// An applicant cannot take their case away from the unit that has dealt with it, as long as that unit is bound.
+	// bound lists the units that have the state's role, and last is the default unit. An applicant cannot take their
+	// case away from that unit, as long as it still has the role.
 	avoidsLast := named != "" && named != last && slices.Contains(bound, last)
 	if avoidsLast && d.cmd.Actor == journal.Applicant {
 		return journal.Assignee{}, d.refuseNotNeeded(casefile.UnitName)
 	}
 
-	// If another office has to do the step, the unit only follows up, so nobody has to choose it. The first stands in
-	// for a last unit that is missing or no longer bound.
+	// If another office does the step, this case's own unit only follows up, so do not make anybody choose that unit.
+	// If there is no valid default, use the first unit that has the role.
 	office := d.officeIn(to, next.choice)
 	if !office.IsZero() && !slices.Contains(bound, last) && len(bound) > 0 {
 		last = bound[0]
@@ -69,16 +76,24 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 	next.assignee = d.withUnitDetails(journal.Assignee{Unit: unit, Role: to.Owner, Office: office})
 	assignee := d.withLastOfficer(next)
 
-	// A confidential case needs a reader in its next unit. Only a person can act on a refusal that says so.
+	// A confidential case must not go to a unit in which nobody may read it. Skip this check for an automatic
+	// transition, because no person is there to act on the refusal.
 	if next.choice.isAutomatic {
 		return assignee, nil
 	}
 	return assignee, d.checkSomebodyIsLeft(assignee, "")
 }
 
-// defaultUnit returns the unit that gets the case in a role if the command names none, provided that it is among bound.
-// As a rule, that is the unit which last held the case in the role. Between the ranks of one body, the case stays in its
-// unit instead if an officer submits it, or if it has no unit to return to.
+// defaultUnit returns the unit that should get the case in the given role if the command names no unit. The bound
+// parameter lists the units that have the role. The result may be "" or missing from that list, so the caller must
+// check it.
+//
+// The default is the unit that last had the case in the role, unless the case is passing between two ranks of one body.
+// For example, officer@finance and head@finance are such ranks. The case then stays in its current unit in two
+// situations, provided that this unit has the role:
+//
+//   - It is leaving the rank of officer, and so should reach that officer's own head.
+//   - It has no valid unit to return to.
 func (d *env) defaultUnit(role string, bound []string) string {
 	last := d.view.CurrentUnit(d.c.Fold.LastUnit(role))
 	if d.isBeforeEdition6() {
@@ -94,10 +109,16 @@ func (d *env) defaultUnit(role string, bound []string) string {
 	return last
 }
 
-// pickUnit chooses among the units bound to a role. It refuses if there are none, or if the named unit is not one of
-// them. It picks the only one, else the named unit, else last, which as a rule has had the case before, if it is still
-// bound. Failing that, it picks the first if no person is there to choose or the actor is an applicant, who does not
-// know the office. Anybody else is asked to name a unit, under the given key.
+// pickUnit chooses the unit that gets a case or a request. The bound parameter lists the candidates, which are the
+// units that have the given role. In order of preference, pickUnit returns:
+//
+//   - the unit that the command asks for (named);
+//   - the only candidate;
+//   - the unit that had the case before (last), if it is still a candidate;
+//   - the first candidate, if the engine or the applicant is acting, because neither can be expected to choose.
+//
+// Otherwise it refuses the command and asks the actor to name a unit. The key parameter is the name of the input for
+// that. pickUnit also refuses if there are no candidates, or if the command asks for a unit that is not a candidate.
 func (d *env) pickUnit(key string, bound []string, named, last, role string, choice unitChoice) (string, error) {
 	title := d.m.Role(role).Title
 	refuse := func(reason i18n.Text) error {

@@ -12,10 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// authorise checks that the actor may act under a by list, which names the roles and other parties that may make
-// a move. It returns whom the actor acts for.
+// authorise checks that the command's actor may make a transition, and returns a refusal if not. by lists the roles and
+// other parties (such as "applicant") that may make the transition. whom is the person on whose behalf the actor acts:
+// the applicant, an absent officer, or "" for the actor themselves.
 func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
-	// An officer may enter a move for the applicant only if the list includes both of them.
+	// An officer may act for the applicant only if the list includes both the officer's role and the applicant.
 	actor := d.cmd.Actor
 	actsForApplicant := d.cmd.For == journal.Applicant && journal.IsOfficer(actor)
 	if actsForApplicant && slices.Contains(by, procedure.ByApplicant) && d.allows(by, actor) {
@@ -29,16 +30,19 @@ func (d *env) authorise(by []string, now time.Time) (whom string, err error) {
 	return "", d.refuseActor(by)
 }
 
-// findPrincipal returns whom the actor acts for, such that this person passes the test: the
-// officer in Command.For, else the actor ("" is returned), else the first officer that the
-// actor substitutes for. In a confidential case that has been opened, each officer involved must be a reader.
+// findPrincipal works out on whose authority the actor sends the command: their own, or that of an absent officer for
+// whom they are now a substitute. The passes function tests whether a person has that authority. findPrincipal returns
+// the absent officer, or "" if the actor qualifies personally. It returns false if nobody qualifies.
+//
+// If Command.For names an officer, only that officer is considered. Otherwise the actor is tried first. In a
+// confidential case, both the actor and the absent officer must have access.
 func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (whom string, ok bool) {
 	qualifies := func(person string) bool { return passes(person) && d.isOpenTo(person) }
 	actor := d.cmd.Actor
 	named := d.cmd.For
 
-	// The engine passes no test of a person. authorise handles acting for the applicant, who has no substitute. An
-	// officer who may not read a confidential case cannot work on it in a reader's name either.
+	// The engine is not a person, so it never qualifies. Acting for the applicant is handled by authorise. An officer
+	// without access to a confidential case cannot work on it as a substitute either.
 	switch {
 	case actor == journal.Engine || named == journal.Applicant || d.isShutOut(actor):
 		return "", false
@@ -58,11 +62,13 @@ func (d *env) findPrincipal(now time.Time, passes func(person string) bool) (who
 	return "", false
 }
 
-// refuseActor returns the refusal for an actor whom the by list does not include.
+// refuseActor returns the refusal for an actor who may not send the command. by lists the roles and other parties that
+// may. The refusal names those parties, or says that the actor is not on the district's staff.
 func (d *env) refuseActor(by []string) error {
 	refusal := d.refuse(casefile.CodeNotYours, textNotYours(d.m, by))
 
-	// An officer of another district is not in this register, so it cannot tell whether they are serving.
+	// Skip the staff check for an officer of another district ("district:id"), who is not in this district's
+	// configuration log.
 	actor := d.cmd.Actor
 	isLocalOfficer := journal.IsOfficer(actor) && !strings.Contains(actor, ":")
 	if d.cmd.For == "" && isLocalOfficer && !d.view.IsServing(actor) {
@@ -73,19 +79,20 @@ func (d *env) refuseActor(by []string) error {
 	return refusal
 }
 
-// allows reports whether the by list includes a person in their own right.
+// allows reports whether person matches an element of by, which lists the roles and other parties that may make a
+// transition. It considers only person's own rights, and not those of an officer for whom person is a substitute.
 func (d *env) allows(by []string, person string) bool {
 	if isOfOtherDistrict := strings.Contains(person, ":"); isOfOtherDistrict {
 		return d.allowsOtherDesk(by)
 	}
 	if person == journal.Applicant || person == journal.Parent || person == journal.Program {
-		return slices.Contains(by, person) // a by list names these by their ids
+		return slices.Contains(by, person) // these actors have fixed IDs, which appear in by literally
 	}
 
 	for _, party := range by {
 		switch party {
 		case procedure.ByApplicant, procedure.ByParent, procedure.ByProgram:
-			// These include no officer.
+			// These parties never match an officer.
 		case procedure.ByAssignee:
 			if d.isAssignee(person) {
 				return true
@@ -99,7 +106,9 @@ func (d *env) allows(by []string, person string) bool {
 	return false
 }
 
-// overseesAny reports whether an officer heads a unit whose officers the by list includes, or a unit above it.
+// overseesAny reports whether officer supervises any of the officers who may make a transition. by lists the roles and
+// other parties that may make the transition. To supervise those officers, officer must head their unit or a unit above
+// it.
 func (d *env) overseesAny(by []string, officer string) bool {
 	oversees := func(unit string) bool { return d.view.Oversees(officer, unit) }
 	return slices.ContainsFunc(by, func(party string) bool {
@@ -110,15 +119,17 @@ func (d *env) overseesAny(by []string, officer string) bool {
 	})
 }
 
-// isAssignee reports whether an officer has the holder's role in the holding unit, and the case is not locked to
-// somebody else.
+// isAssignee reports whether officer may act as the case's assignee. The officer must have the assigned role in the
+// assigned unit, and the case must not be locked to a colleague who claimed it or was assigned it by a head.
 func (d *env) isAssignee(officer string) bool {
 	assignee := d.c.Assignee
 	isLockedToOther := assignee.IsLocked() && assignee.Officer != officer
 	return !isLockedToOther && assignee.Unit != "" && d.view.HasRole(officer, assignee.Unit, assignee.Role)
 }
 
-// hasRole reports whether an officer has a role in a unit that is bound to it.
+// hasRole reports whether the officer has the given role for this case. The officer must have the role in a unit to
+// which the case could be assigned in that role. Some requests for an opinion may be answered by anybody in the asked
+// unit (see isHeldInAnyRole), and any role in that unit is then enough.
 func (d *env) hasRole(officer, role string) bool {
 	if d.isHeldInAnyRole() {
 		return d.view.HasRole(officer, d.c.Assignee.Unit, organisation.AnyRole)
@@ -132,12 +143,17 @@ func (d *env) hasRole(officer, role string) bool {
 	return false
 }
 
-// checkRestrictions checks the separation of duties for the actor and the person they act for: not_by, and that
-// nobody gives an opinion for which they asked or answers for an office that has the request. It also checks that a
-// program stays within its tasks, and that the move is not used up (at_most).
+// checkRestrictions makes the checks that apply once the actor is known to have the right role for transition. whom is
+// the person on whose behalf the actor acts, or "". It refuses the command if:
+//
+//   - the actor or whom made an earlier transition that is listed in not_by (separation of duties);
+//   - the case is a request for an opinion that the actor or whom asked for;
+//   - the transition is for another office to make, and that office is still working on it;
+//   - the actor is a program that is not permitted to do the current task;
+//   - the transition has already been made as often as at_most allows.
 func (d *env) checkRestrictions(transition *procedure.Transition, whom string) error {
-	// A sender who can name any actor could evade not_by under a colleague's name. The applicant and a program each
-	// have one fixed id, so this concerns only officers.
+	// IsUnwitnessed means that the sender can name any actor, so an officer could evade not_by by using a colleague's
+	// name. The applicant and a program cannot, because each has one fixed ID.
 	if d.cmd.IsUnwitnessed && len(transition.NotBy) > 0 && journal.IsOfficer(d.cmd.Actor) {
 		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
 	}
@@ -154,7 +170,7 @@ func (d *env) checkRestrictions(transition *procedure.Transition, whom string) e
 		return withArg(d.refuse(casefile.CodeNotYours, textOtherTask), "by", strings.Join(transition.By, ","))
 	}
 
-	// not_by bars whoever has made one of the listed moves.
+	// not_by bars whoever has made one of the listed transitions.
 	for _, earlier := range d.c.Fold.Actions {
 		byActor := earlier.Person == d.cmd.Actor
 		byPrincipal := whom != "" && earlier.Person == whom
@@ -164,7 +180,8 @@ func (d *env) checkRestrictions(transition *procedure.Transition, whom string) e
 		}
 	}
 
-	// checkRepeatedRequest limits the input of a repeated request.
+	// A request for documents may be repeated once beyond at_most. checkRepeatedRequest restricts which documents it
+	// may ask for.
 	mayRepeat := !d.isBeforeEdition7() && mayOnlyRepeat(d.c, transition)
 	if hasReachedAtMost(d.c, transition) && !mayRepeat {
 		return d.refuseAtMost(transition, textAtMost(transition))
@@ -172,7 +189,9 @@ func (d *env) checkRestrictions(transition *procedure.Transition, whom string) e
 	return nil
 }
 
-// requirePrincipal is findPrincipal that refuses the command, with the given reason, if it finds nobody.
+// requirePrincipal is like findPrincipal, but refuses the command with the given reason if nobody qualifies. The passes
+// function tests whether a person qualifies. That person may be the actor, or an absent officer for whom the actor is a
+// substitute. The result is the absent officer, or "" if the actor qualifies personally.
 func (d *env) requirePrincipal(now time.Time, passes func(string) bool, reason i18n.Text) (whom string, err error) {
 	if whom, ok := d.findPrincipal(now, passes); ok {
 		return whom, nil
@@ -182,7 +201,8 @@ func (d *env) requirePrincipal(now time.Time, passes func(string) bool, reason i
 
 var byAssignee = []string{procedure.ByAssignee}
 
-// mayNote reports whether a person has a role of the procedure. The applicant has none: nobody could answer their note.
+// mayNote reports whether person may add a note to the case. Any officer with one of the procedure's roles may do so.
+// The applicant may not, because nobody could reply to the note.
 func (d *env) mayNote(person string) bool {
 	if !journal.IsOfficer(person) {
 		return false
@@ -196,17 +216,16 @@ func (d *env) mayNote(person string) bool {
 	return false
 }
 
-// isConcerned reports whether a serving officer is a party to a question or heads a
-// unit that is.
+// isConcerned reports whether person may respond to q, a request to explain a finding (a detected problem, such as
+// buck-passing). The person must be on the district's staff, and must be named in q or head a unit that is named in q.
 func (d *env) isConcerned(person string, q *journal.Question) bool {
 	return d.view.IsServing(person) && slices.ContainsFunc(q.Parties, func(h journal.Assignee) bool {
 		return h.Officer == person || d.view.Leads(person, h.Unit)
 	})
 }
 
-// leadsHoldingUnit reports whether an officer heads the unit that holds the case, or
-// that held it last if it has ended. The heads of a dissolved unit's successors count
-// too.
+// leadsHoldingUnit reports whether officer heads the unit to which the case is assigned. For an ended case, that is the
+// last unit that had the case. If the unit has been dissolved, the heads of its successors qualify.
 func (d *env) leadsHoldingUnit(officer string) bool {
 	unit := d.c.Assignee.Unit
 	if d.c.Ended() {
@@ -215,8 +234,11 @@ func (d *env) leadsHoldingUnit(officer string) bool {
 	return d.view.Leads(officer, unit)
 }
 
-// MayAnswer returns a test of whether a person may answer a question about a case, in their own right or as a
-// substitute. whom is as in Command.For.
+// MayAnswer returns a function that reports whether the given person may now respond to a question about c. A question
+// asks officers to explain a detected problem, such as buck-passing.
+//
+// The person may respond personally, or as the substitute of an absent officer. The whom parameter names that absent
+// officer, as [Command.For] does, and may be "".
 func MayAnswer(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person, whom string, now time.Time,
 ) func(journal.Question) bool {
@@ -230,18 +252,24 @@ func MayAnswer(
 	}
 }
 
-// Access tells why a person may read the personal values, reasons and notes of a case.
+// Access says whether, and on what grounds, a person may read the personal data, reasons and notes of a case.
 type Access uint8
 
-// The kinds of access, from none to the closest.
+// The levels of access to a case's personal data, from the weakest connection with the case to the strongest.
 const (
-	NoAccess     Access = iota
-	LeaderAccess        // they head a unit above one that received or held the case
-	MemberAccess        // they are the applicant, or serve in such a unit or in its successor
+	NoAccess Access = iota
+	// LeaderAccess means that the person heads a unit above a unit that received or held the case.
+	LeaderAccess
+	// MemberAccess means that the person is the applicant, or works in a unit that received or held the case, or in a
+	// successor of such a unit.
+	MemberAccess
 )
 
-// AccessOf returns the access of a person to a case, in their own right or as a substitute.
-// A confidential case gives MemberAccess to its readers, and no access to any other officer.
+// AccessOf returns whether, and on what grounds, person may read the personal data of c at time now. A substitute also
+// has the access of the absent officer.
+//
+// If c is confidential, an officer has MemberAccess if they were admitted to the case as a reader, and otherwise
+// NoAccess.
 func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person string, now time.Time) Access {
 	d := env{m: m, org: org, c: c, cmd: &Command{Actor: person}}
 	d.setView(now)
@@ -258,7 +286,8 @@ func AccessOf(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case
 	return NoAccess
 }
 
-// isMember reports whether a person has MemberAccess in their own right.
+// isMember reports whether person is the applicant, or works in a unit that received or held the case, or in a
+// successor of such a unit. These people have [MemberAccess].
 func (d *env) isMember(person string) bool {
 	if person == journal.Applicant {
 		return true

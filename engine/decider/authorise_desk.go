@@ -6,18 +6,21 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// allowsOtherDesk reports whether the by list includes an officer at the desk of another district. That desk may open
-// a case. In a case opened that way, it may also issue the receipt and, while the case waits for the applicant, make
-// the moves of this district's desk. It can send no built-in event.
+// allowsOtherDesk reports whether an officer at the front desk of another district may send the command. The by
+// parameter lists the roles and other parties that may make the transition.
 //
-// The officer's post, and which districts have merged with theirs, are in another register. The caller of Decide
-// checks them, and a replay cannot.
+// Some procedures let an applicant apply at any district's desk in the province. An officer there may open the case,
+// issue its receipt, and serve the applicant whenever that case waits for them. Such an officer may never send a
+// built-in command.
+//
+// The officer's job and any mergers of their district are recorded only in that district's configuration log. The
+// caller of Decide must therefore check those facts, and an audit's replay cannot.
 func (d *env) allowsOtherDesk(by []string) bool {
-	// Desks receive for each other only within a province, and only if the procedure allows it.
+	// Districts receive applications for each other only within a province, and only if the procedure allows it.
 	if !d.m.IsReceivedAnywhere() || d.view.Province() == "" {
 		return false
 	}
-	// The command is the opening. IsReceivedAnywhere has checked that its by list includes a role.
+	// The command opens the case. IsReceivedAnywhere has already checked that an officer may do that.
 	if !d.c.Started() {
 		return true
 	}
@@ -25,24 +28,25 @@ func (d *env) allowsOtherDesk(by []string) bool {
 	state := d.m.State(d.c.State)
 	transition := state.Transition(d.cmd.Event)
 	takenInBy, _ := d.c.TakenInBy()
-	// A case that was not opened at another district's desk is closed to such desks. move is nil for a built-in event,
-	// and for any other that the state does not declare.
+	// Other districts' desks have no rights in a case that was opened here. transition is nil for a built-in command,
+	// and for any other event that the state does not declare.
 	if takenInBy == "" || transition == nil {
 		return false
 	}
 
-	// Many procedures issue the receipt with a move that follows the opening. At the counter the two are one act.
+	// Many procedures issue the receipt in a separate transition just after the opening. Allow that too, because at the
+	// counter the two are one act.
 	completesReception := d.c.Visits == 1 && d.onlyReceives(transition)
-	// Once the requested documents are supplied, the wait is over and the next move is the holder's work.
+	// Once the requested documents are supplied, the wait is over and the next transition is the assignee's work.
 	awaitsApplicant := state.WaitsFor == procedure.WaitsForApplicant && !d.c.Supplied
 	if !awaitsApplicant && !completesReception {
 		return false
 	}
 
-	// The roles of the desk are those that may open a case. Open.By may also name the applicant or the parent, which
-	// are not roles: a move that is theirs alone is closed to the other desk.
+	// The desk's roles are those that may open a case. Open.By may also name the applicant or the parent case, but
+	// these are not roles, so the other desk cannot make a transition that only they may make.
 	return slices.ContainsFunc(by, func(role string) bool {
-		// A move of the holder is open to the holder's role, unless the case is locked to one officer.
+		// ByAssignee stands for the assignee's role, unless the case is locked to one officer.
 		if role == procedure.ByAssignee && !d.c.Assignee.IsLocked() {
 			role = d.c.Assignee.Role
 		}
@@ -50,7 +54,8 @@ func (d *env) allowsOtherDesk(by []string) bool {
 	})
 }
 
-// onlyReceives reports whether a move issues the receipt and nothing else, and cannot end the case.
+// onlyReceives reports whether transition merely acknowledges an application: it issues the applicant's receipt and no
+// other document, and it cannot end the case.
 func (d *env) onlyReceives(transition *procedure.Transition) bool {
 	if !slices.Equal(transition.Issues, []procedure.IssuedDocument{procedure.Receipt}) {
 		return false

@@ -8,56 +8,61 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// builtin describes a command that no procedure declares. None of these commands enters a state.
+// builtin defines a built-in command: a command such as claim or forward, which the engine provides for every
+// procedure. No built-in command enters a new state as a transition does.
 //
-// A command is decided by check, authorise, checkReceiver and take, in this order. The first refusal is the one
-// that a user sees, except that those about input are joined.
+// A command is handled by calling check, authorise, checkReceiver and take, in that order. The user sees the first
+// refusal, except that refusals of invalid input are combined into one.
 type builtin struct {
 	event string
 	group group
-	// by is as in Option.By. It is nil for a resumption, whose actors the procedure names.
+	// by lists who may send the command, as in [Option.By]. It is nil for the resume command, where the procedure
+	// decides who may.
 	by []string
-	// needs lists the input that the command carries. A correction's needs depend on the case, and are in its rule.
+	// needs lists the inputs that the command asks for. It is nil for a correction, whose inputs depend on the case;
+	// see ruleOf.
 	needs []procedure.Need
-	// hasOwnInput means that take checks the input. Otherwise the command may carry only what needs lists, and a reason.
+	// hasOwnInput reports that take validates the input itself. Otherwise the command may carry only a reason and the
+	// inputs in needs.
 	hasOwnInput bool
 
-	// check refuses the command if the case does not admit it now. If it is nil, every case does, even an ended one.
+	// check returns a refusal if the case's current condition does not allow the command. If check is nil, the command
+	// is always possible, even in an ended case.
 	check func(*env, time.Time) error
-	// authorise checks that the actor may give the command, and returns whom they act for.
+	// authorise returns a refusal if the actor may not send the command. whom is the person on whose behalf the actor
+	// acts, or "".
 	authorise func(*env, time.Time) (whom string, err error)
-	// checkReceiver checks the officer or unit that is to get the case. It may be nil.
+	// checkReceiver validates the officer, unit or district that is to get the case. It may be nil.
 	checkReceiver func(*env, time.Time) error
-	// take completes the draft and emits it.
+	// take carries out the command: it completes the draft journal entry and emits it.
 	take func(*decider, *journal.Entry) error
-	// form adds the fields that needs does not list. It gets the refusal of the actor or nil, and returns the
-	// refusal of the option or nil. It may be nil.
+	// form adds to o any form fields beyond those in needs, and may be nil. Its refused parameter says why the actor
+	// may not send the command, or is nil if they may. It returns the reason why the command is unavailable, or nil.
 	form func(d *decider, o *Option, refused error, now time.Time) error
 }
 
-// group says what a built-in command is for.
+// group classifies built-in commands by purpose.
 type group uint8
 
 const (
 	ordinaryWork group = iota + 1
-	// correcting commands ask for a correction, or answer such a request.
+	// correcting commands request, confirm or decline a correction.
 	correcting
-	// supervising commands have names that are not reserved: in a state that has a move of the same name,
-	// that move is meant.
+	// supervising commands, such as reminders, let unit heads oversee a case. Their names are not reserved: if the
+	// current state has a transition of the same name, the transition takes precedence.
 	supervising
-	// requesting commands ask for, extend or recall a request.
+	// requesting commands make, extend or recall a request to another office.
 	requesting
 )
 
-// builtins has one row for each built-in command. Corrections and supervision are offered in this order.
-// An everyday command is also offered in appendBuiltins, and its kind of entry is declared in entry.go.
+// builtins lists all built-in commands. Corrections and supervising commands are offered to users in this order. To add
+// a command for ordinary work, also offer it in appendBuiltins, and declare its kind of entry in package journal.
 var builtins []builtin
 
-// builtinByEvent indexes builtins.
 var builtinByEvent = map[string]*builtin{}
 
-// init fills builtins and its index. Functions in the table read the index, so Go would report an initialisation cycle
-// if both were built by their initialisers.
+// init fills builtins and builtinByEvent. They cannot be built by initialisers, because functions in the table read
+// builtinByEvent, which would be an initialisation cycle.
 func init() {
 	var (
 		reason         = []procedure.Need{{Name: procedure.NeedReason}}
@@ -116,7 +121,7 @@ func init() {
 		},
 		{
 			event: journal.EventErase, group: ordinaryWork, by: byHead, needs: reason,
-			hasOwnInput: true, // because its Documents name what to erase, and are not handed in
+			hasOwnInput: true, // Command.Documents names what to erase, and holds no uploads
 			authorise:   (*env).authoriseErase, take: (*decider).erase, form: (*decider).eraseForm,
 		},
 		{
@@ -142,7 +147,7 @@ func init() {
 
 		{
 			event: journal.EventConfirm, group: correcting, by: byHead, needs: optionalReason,
-			hasOwnInput: true, // because its preview checks the input too
+			hasOwnInput: true, // the preview of the correction validates the input too
 			check:       (*env).checkPending, authorise: (*env).authoriseConfirmer,
 			take: (*decider).takeCorrection, form: (*decider).correctionForm,
 		},
@@ -195,7 +200,9 @@ func init() {
 	}
 }
 
-// correctionRow returns the row of a command that asks for a correction. What sets it apart is in its rule; see ruleOf.
+// correctionRow returns a row for the table builtins. The row defines a command that requests a correction, such as
+// voiding or reopening a case. The by parameter lists who may send the command. All corrections use the same handler
+// functions, which look up the details for each event with ruleOf.
 func correctionRow(event string, by []string) builtin {
 	return builtin{
 		event: event, group: correcting, by: by, hasOwnInput: true,
@@ -204,7 +211,8 @@ func correctionRow(event string, by []string) builtin {
 	}
 }
 
-// builtinOption returns the option of a built-in command. For any other event, only Event is set.
+// builtinOption returns the [Option] that describes the built-in command named event to users: its title, who may send
+// it and its inputs. If event is not a built-in command, only the Event field is set.
 func builtinOption(event string) Option {
 	b := builtinByEvent[event]
 	if b == nil {
@@ -213,7 +221,11 @@ func builtinOption(event string) Option {
 	return Option{Event: event, Title: journal.BuiltinTitle(event), By: slices.Clone(b.by), Needs: slices.Clone(b.needs)}
 }
 
-// builtin returns the row of the command, or nil if the command is not built in. The case must have been opened.
+// builtin returns the definition of the built-in command that d.cmd names, such as claim or forward. Each definition is
+// one row of the table builtins. The case must have been opened.
+//
+// The result is nil if d.cmd names no built-in command. It is also nil for a supervising command, such as a reminder,
+// if the current state has a transition of the same name. That transition takes precedence.
 func (d *env) builtin() *builtin {
 	row := builtinByEvent[d.cmd.Event]
 	if row == nil {
@@ -227,7 +239,8 @@ func (d *env) builtin() *builtin {
 	return row
 }
 
-// checkBuiltin refuses a built-in command that the case does not admit now.
+// checkBuiltin returns a refusal if the case's current condition does not allow the built-in command b, as when the
+// case has ended. It does not check the actor or the input.
 func (d *env) checkBuiltin(b *builtin, now time.Time) error {
 	if b.check == nil {
 		return nil
@@ -235,7 +248,9 @@ func (d *env) checkBuiltin(b *builtin, now time.Time) error {
 	return b.check(d, now)
 }
 
-// decideBuiltin decides a built-in command that the case admits.
+// decideBuiltin handles a built-in command, such as claim or forward, by calling the functions in its row of the table
+// builtins. It checks the actor and the input, and then emits the command's journal entry or returns a refusal. The
+// caller must already have called checkBuiltin.
 func (d *decider) decideBuiltin(now time.Time) error {
 	row := d.builtin()
 	whom, err := row.authorise(&d.env, now)
@@ -247,7 +262,7 @@ func (d *decider) decideBuiltin(now time.Time) error {
 		badReceiver = row.checkReceiver(&d.env, now)
 	}
 
-	e := d.draft(now, journal.Noted) // row.take sets the real kind
+	e := d.draft(now, journal.Noted) // Noted is a placeholder, which row.take replaces with the real kind
 	d.stampCommand(e, whom)
 	if err := d.takeBuiltin(row, e, badReceiver); err != nil {
 		d.drop()
@@ -256,10 +271,11 @@ func (d *decider) decideBuiltin(now time.Time) error {
 	return nil
 }
 
-// takeBuiltin checks the input of a built-in command, completes its draft and emits it. badReceiver is the result of
-// its checkReceiver.
+// takeBuiltin validates the input of the built-in command b, and then completes and emits e, the command's draft
+// journal entry. badReceiver is the error from b.checkReceiver, or nil. It is combined with any other input errors, so
+// that one refusal lists every invalid input.
 func (d *decider) takeBuiltin(b *builtin, e *journal.Entry, badReceiver error) error {
-	if b.hasOwnInput { // take checks the input, and no such command has a checkReceiver, so badReceiver is nil
+	if b.hasOwnInput { // such a command has no checkReceiver, so badReceiver is nil
 		return b.take(d, e)
 	}
 
@@ -268,9 +284,9 @@ func (d *decider) takeBuiltin(b *builtin, e *journal.Entry, badReceiver error) e
 		return b.take(d, e)
 	}
 
-	// Without a checkReceiver, it is take that checks whom or what the command is about, such as the period of a
-	// ruling. It is tried on a copy of the case, so that the refusal lists those inputs too. An error of the trial that
-	// is no refusal is dropped, because the draft is incomplete, and the command is refused anyway.
+	// The command is refused, but the refusal should list every invalid input. A command without a checkReceiver may
+	// validate further input in b.take, such as the officer to ask, so run b.take on a copy of the case. Ignore an
+	// error that is not a refusal, because the draft is incomplete and the command is refused anyway.
 	if b.checkReceiver == nil {
 		trial := d.fork()
 		draft := trial.draft(e.At, e.Kind)
@@ -282,7 +298,9 @@ func (d *decider) takeBuiltin(b *builtin, e *journal.Entry, badReceiver error) e
 	return refused
 }
 
-// checkBuiltinInput copies the command's input into the draft. The command may carry only a reason and what it needs.
+// checkBuiltinInput validates the input of the built-in command b, and copies it into e, the draft journal entry. The
+// command must carry the required inputs in b.needs, and nothing beyond b.needs except a reason. One refusal lists
+// every invalid input.
 func (d *env) checkBuiltinInput(b *builtin, e *journal.Entry) error {
 	accepts := func(name string) bool { return name == procedure.NeedReason || procedure.HasNeed(b.needs, name) }
 	unwanted := d.checkAccepted(accepts, textNotNeeded)
@@ -290,8 +308,9 @@ func (d *env) checkBuiltinInput(b *builtin, e *journal.Entry) error {
 	return joinRefusals(unwanted, invalid, d.checkExtendsNoTimer(), d.checkRequired(b.needs))
 }
 
-// checkExtendsNoTimer refuses a command that carries an amount for a timer. Only a declared move can extend one, and
-// only EventCorrect can correct that.
+// checkExtendsNoTimer refuses the command if it tries to extend a timer through Command.Amounts. Most built-in commands
+// must not do that. Only a procedure's own transition can grant an extension, and only [journal.EventCorrect] can
+// change an extension afterwards.
 func (d *env) checkExtendsNoTimer() (refused error) {
 	for _, amount := range d.cmd.Amounts {
 		refused = joinRefusals(refused, d.refuseAmount(textBadAmount(d.titleOf(amount.Timer), nil), amount.Timer))

@@ -10,17 +10,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// authoriseErase admits the head of the unit that holds the case, or held it last.
+// authoriseErase checks that the actor may erase personal data from the case. Only the head of the unit that has the
+// case, or had it last, may do so, personally or through a substitute. It returns that head if the actor is the
+// substitute, and otherwise "".
 func (d *env) authoriseErase(now time.Time) (string, error) {
-	// An open confidential case may be about that head, who would then erase the evidence.
+	// An open confidential case may be a complaint about that head, who must not be able to erase the evidence.
 	if d.m.Confidential && !d.c.Ended() {
 		return "", d.refuse(casefile.CodeNotYours, textErasesEvidence)
 	}
 	return d.requirePrincipal(now, d.leadsHoldingUnit, textMayNotErase)
 }
 
-// eraseForm puts the choice of what to erase at the top of the form, and passes refused on. The field has no choices,
-// because only the caller knows which personal values remain.
+// eraseForm completes o, the form for erasing personal data, by adding the field "What to erase" at the top. The field
+// has no choices, because only the caller knows which personal values are still stored. eraseForm refuses nothing
+// itself, and only passes on the caller's error.
 func (d *env) eraseForm(o *Option, refused error, _ time.Time) error {
 	o.Fields = slices.Insert(o.Fields, 0, Field{
 		Name:   casefile.FieldName,
@@ -33,9 +36,12 @@ func (d *env) eraseForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// erase completes and emits the draft of a person's command to erase personal values.
+// erase handles an officer's command to erase personal data from the case, by completing and emitting the draft entry
+// e. The command must give a reason, and must list the values to erase in Command.Documents. The entry only records the
+// erasure: the data itself is stored outside the journal.
 func (d *decider) erase(e *journal.Entry) error {
-	if d.cmd.IsInTransit { // the successor has yet to get its copy
+	// During a transfer, the receiving district does not have its copy of the data yet.
+	if d.cmd.IsInTransit {
 		return d.refuse(casefile.CodePending, textInTransit)
 	}
 
@@ -58,7 +64,8 @@ func (d *decider) erase(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// propagateErase records that the erasure in an ancestor has reached values of this case.
+// propagateErase writes the entry which records that personal values of this child case were erased because they were
+// erased in its parent, or in a case further up. The engine sends this command, so no permission or reason is needed.
 func (d *decider) propagateErase(now time.Time) error {
 	e := d.draft(now, journal.Erased)
 	e.Event = journal.EventErase

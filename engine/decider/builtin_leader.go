@@ -13,10 +13,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// A leader of a case heads a unit that holds or held it, or any unit above one. What leaders do
-// about a case is an annotation: it moves no timer, is no work and removes no finding.
+// This file has the built-in commands by which leaders supervise a case: they send reminders, ask for explanations and
+// review the answers. A leader of a case heads a unit that has received or held the case, or any unit above such a
+// unit. These commands only annotate the journal. They change no timer, do not count as work on the case, and remove no
+// finding.
 
-// heldUnits returns the units that received the case, hold it or once held it, with repetitions.
+// heldUnits returns the IDs of the units that received the application, have the case now, or had it earlier. The list
+// may contain duplicates.
 func (d *env) heldUnits() []string {
 	units := []string{cmp.Or(d.c.Assignee.Unit, d.c.Fold.FinalUnit)}
 	for _, h := range d.c.Fold.Handovers {
@@ -28,13 +31,15 @@ func (d *env) heldUnits() []string {
 	return units
 }
 
-// isLeader reports whether an officer is a leader of the case.
+// isLeader reports whether officer supervises the case: they head a unit that has received or held the case, or any
+// unit above such a unit.
 func (d *env) isLeader(officer string) bool {
 	oversees := func(unit string) bool { return d.view.Oversees(officer, unit) }
 	return d.view.HeadsAnyUnit(officer) && slices.ContainsFunc(d.heldUnits(), oversees)
 }
 
-// checkRemindable refuses a reminder unless the holder owes work.
+// checkRemindable refuses a unit head's reminder to work on the case if there is no work to do, because the case has
+// ended, is suspended or is waiting for somebody else.
 func (d *env) checkRemindable(time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(casefile.CodeClosed, textEnded(d.m, d.c))
@@ -76,7 +81,11 @@ func (d *env) authoriseExplain(now time.Time) (string, error) {
 	return d.requirePrincipal(now, isAsked, textNotAsked)
 }
 
-// authoriseReview checks that the actor may accept or return one of the open answers.
+// authoriseReview checks that the actor may review an officer's answer, by accepting or returning it. An answer is an
+// explanation of the case, or a response to a detected problem. The actor must supervise the case (see isLeader).
+// Nobody may review an answer that involves them, so at least one waiting answer must not involve the actor.
+//
+// authoriseReview returns the officer on whose behalf the actor acts, or "".
 func (d *env) authoriseReview(now time.Time) (string, error) {
 	whom, err := d.authoriseLeader(now)
 	if err != nil {
@@ -92,9 +101,12 @@ func (d *env) authoriseReview(now time.Time) (string, error) {
 	return whom, nil
 }
 
-// askable returns the officers whom the actor may ask for an explanation: those who hold the case, made one of its
-// moves, passed it on (from rules edition 7), or head one of heldUnits or its successor. They must be able to read the
-// case, and work under the actor or, if the actor stands in for a leader, under that leader. whom is as in Entry.For.
+// askable returns the officers whom the actor may ask to explain their handling of the case, sorted by ID. If the actor
+// is a substitute, the whom parameter names the absent unit head. Otherwise it is "".
+//
+// An officer must have had a part in the case. That is true of the assigned officer, of everybody who made a
+// transition, and of the heads of the units that have had the case. From rules edition 7, it is also true of everybody
+// who passed the case on. The officer must also have access to the case, and must work under the head who asks.
 func (d *env) askable(whom string) []string {
 	people := []string{d.c.Assignee.Officer}
 	for _, made := range d.c.Fold.Actions {
@@ -114,23 +126,23 @@ func (d *env) askable(whom string) []string {
 
 	leader := cmp.Or(whom, d.cmd.Actor)
 	return slices.DeleteFunc(people, func(person string) bool {
-		// The makers of moves include the applicant and programs, who owe no explanation, and the list has "" if no
-		// officer holds the case. Nobody asks themselves, or the leader for whom they stand in.
+		// Drop the applicant and programs, who owe no explanation, and the "" that stands for no officer. The actor
+		// also cannot ask themselves, or the head for whom they are a substitute.
 		isOtherOfficer := journal.IsOfficer(person) && person != d.cmd.Actor && person != whom
 		mayBeAsked := isOtherOfficer && d.isOpenTo(person) && d.worksUnder(person, leader)
 		return !mayBeAsked
 	})
 }
 
-// worksUnder reports whether an officer belongs to a unit that the leader oversees.
+// worksUnder reports whether officer belongs to a unit that leader heads, or to any unit below such a unit.
 func (d *env) worksUnder(officer, leader string) bool {
 	return slices.ContainsFunc(d.view.Units(), func(unit organisation.Unit) bool {
 		return unit.HasMember(officer) && d.view.Oversees(leader, unit.ID)
 	})
 }
 
-// defaultAsked returns who is asked if the command names nobody: the officer who holds the case,
-// or else the head of the holding unit.
+// defaultAsked returns the officer who is asked to explain the case if the command names nobody: the assigned officer,
+// or else the head of the assigned unit. It returns "" if there is neither.
 func (d *env) defaultAsked() string {
 	if u := d.view.Unit(d.c.Assignee.Unit); u != nil {
 		return cmp.Or(d.c.Assignee.Officer, u.Head)
@@ -138,8 +150,11 @@ func (d *env) defaultAsked() string {
 	return ""
 }
 
-// reviewable returns the open answers that the actor may accept or return: those which are tied neither to the
-// actor, nor to the person for whom the actor acts.
+// reviewable returns the entry numbers of the answers that the actor may accept or return. An answer is an officer's
+// explanation of the case, or a response to a finding (a detected problem).
+//
+// Nobody may review an answer if they gave it or are named in its finding. If the actor is a substitute, the whom
+// parameter names the absent officer, and the rule applies to both.
 func (d *env) reviewable(whom string) (seqs []int64) {
 	answers := d.c.Fold.Answers
 	for _, answer := range answers {
@@ -150,7 +165,7 @@ func (d *env) reviewable(whom string) (seqs []int64) {
 			seqs = append(seqs, answer.Seq)
 		}
 	}
-	return slices.Compact(seqs) // an answer is listed once for each person who is tied to it
+	return slices.Compact(seqs) // Answers has one element for each person involved in an answer
 }
 
 func (d *decider) remind(e *journal.Entry) error {
@@ -176,14 +191,16 @@ func (d *decider) explain(e *journal.Entry) error {
 func (d *decider) acceptAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerAccepted) }
 func (d *decider) returnAnswer(e *journal.Entry) error { return d.review(e, journal.AnswerReturned) }
 
-// review completes and emits the draft that accepts or returns an answer.
+// review records a unit head's verdict on an officer's explanation or response to a finding, by completing and emitting
+// the draft entry e. verdict is journal.AnswerAccepted or journal.AnswerReturned. Command.Answer gives the entry number
+// of the answer under review.
 func (d *decider) review(e *journal.Entry, verdict journal.Kind) error {
 	e.Kind = verdict
 	e.Answer = d.cmd.Answer
 
 	reviewable := d.reviewable(e.For)
 	switch {
-	case e.Answer == 0 && len(reviewable) == 1: // the only answer need not be named
+	case e.Answer == 0 && len(reviewable) == 1: // the command need not name the answer if there is only one to review
 		e.Answer = reviewable[0]
 	case d.c.Fold.OpenAnswer(e.Answer) == nil:
 		return d.refuse(casefile.CodeNeeds, textNameTheAnswer, casefile.AnswerName)
@@ -193,12 +210,13 @@ func (d *decider) review(e *journal.Entry, verdict journal.Kind) error {
 	return d.emit(e)
 }
 
-// supervisionOptions returns the supervising commands that the actor of cmd can give now. They
-// are listed for nobody else, because most officers never can.
+// supervisionOptions returns the supervising commands, such as sending a reminder or asking for an explanation, that
+// cmd.Actor can use on c now. Unavailable commands are omitted instead of being listed with a refusal, because most
+// officers can never use them.
 func supervisionOptions(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
 ) (list []Option) {
-	if !c.Started() { // before the opening there is nothing to supervise, and no state for builtin to look at
+	if !c.Started() { // d.builtin needs a current state, and there is nothing to supervise yet
 		return nil
 	}
 
@@ -206,12 +224,12 @@ func supervisionOptions(
 	d.setView(now)
 	for i := range builtins {
 		d.cmd.Event = builtins[i].event
-		command := d.builtin() // nil if a move of the state shadows a supervising command
+		command := d.builtin() // nil if a transition of the current state has the same name
 		if command == nil || command.group != supervising {
 			continue
 		}
 
-		// A refusal by the state of the case, or of the actor, only means that the command is not listed.
+		// Omit a command that the case's condition or the actor's rights do not allow.
 		if err := d.checkBuiltin(command, now); err != nil {
 			continue
 		}
@@ -223,7 +241,9 @@ func supervisionOptions(
 	return list
 }
 
-// askForm puts the choice of the officer at the top of the form of EventAsk. It passes refused on.
+// askForm completes o, the form on which a unit head asks for an explanation, by adding a field at the top for choosing
+// the officer. The field is optional if the default officer (see defaultAsked) can be asked. askForm refuses nothing
+// itself, and only passes on the caller's error.
 func (d *env) askForm(o *Option, refused error, _ time.Time) error {
 	askable := d.askable(o.For)
 	field := d.officerField(labelAsked, askable)
@@ -235,7 +255,9 @@ func (d *env) askForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// reviewForm puts the choice of the answer at the top of the form that accepts or returns one. It passes refused on.
+// reviewForm completes o, the form on which a unit head accepts or returns an officer's answer. An answer is an
+// explanation of the case, or a response to a detected problem. reviewForm adds a field at the top for choosing the
+// answer, which is optional if there is only one. It refuses nothing itself, and only passes on the caller's error.
 func (d *env) reviewForm(o *Option, refused error, _ time.Time) error {
 	field := Field{Name: casefile.AnswerName, Title: labelAnswer, kind: answerField, Need: Required, Filled: d.cmd.Answer != 0}
 	for _, seq := range d.reviewable(o.For) {

@@ -13,22 +13,26 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// RulingInput is the input of [journal.EventRule].
+// RulingInput is the input of the [journal.EventRule] command, by which a unit head excuses a past delay, charges it to
+// a unit, or revokes such a ruling.
 type RulingInput struct {
 	journal.Ruling
-	// Unreadable names the values that the caller could not parse. If there are any, the command is refused.
+	// Unreadable names the form fields that the caller could not parse. If there are any, the command is refused.
 	Unreadable []string
-	// Refusal is set if the case's spans of time do not allow the ruling, as when its author lacks the right to it.
-	// Only a history shows them, so the caller must check them before Decide. Its Code, Reason and Names are used.
+	// Refusal is set by the caller if the case's time breakdown (who used how much time) does not allow the ruling, as
+	// when the period belongs to a unit that the actor does not supervise. Decide cannot check that, because it needs
+	// the case's whole history. Only Code, Reason and Names are used.
 	Refusal *casefile.Refusal
 }
 
-// IsRuling reports whether an event is [journal.EventRule] in a case, and not a move of its state that has the same name.
+// IsRuling reports whether sending event to case c would run the built-in [journal.EventRule] command, by which a unit
+// head excuses a delay or charges it to a unit. It returns false if the current state has a transition of the same
+// name, because the transition takes precedence.
 func IsRuling(m *procedure.Machine, c *casefile.Case, event string) bool {
 	return event == journal.EventRule && c.Started() && m.State(c.State).Transition(event) == nil
 }
 
-// rulingInput returns the command's ruling, which is empty if it has none.
+// rulingInput returns *d.cmd.Ruling, or the zero value if that field is nil.
 func (d *env) rulingInput() RulingInput {
 	if d.cmd.Ruling == nil {
 		return RulingInput{}
@@ -36,8 +40,9 @@ func (d *env) rulingInput() RulingInput {
 	return *d.cmd.Ruling
 }
 
-// authoriseRule checks that the actor may rule on the time of some unit. A substitute may not, because they could then
-// excuse their own time in the name of the head above them.
+// authoriseRule checks that the actor may make a ruling, a decision to excuse a delay or charge it to a unit. The actor
+// must be entitled to rule on at least one unit; see [casefile.MayRuleOn]. A substitute may not rule, because they
+// could excuse their own delay in the name of their head. The string result is therefore always "".
 func (d *env) authoriseRule(time.Time) (string, error) {
 	mayRuleOn := func(unit organisation.Unit) bool { return casefile.MayRuleOn(d.view, d.cmd.Actor, &unit) }
 	isHead := journal.IsOfficer(d.cmd.Actor) && slices.ContainsFunc(d.view.Units(), mayRuleOn)
@@ -47,7 +52,8 @@ func (d *env) authoriseRule(time.Time) (string, error) {
 	return "", nil
 }
 
-// rule completes and emits the draft of a ruling, or of its revocation.
+// rule handles a unit head's command to excuse a past delay, charge it to a unit, or revoke such a ruling. It validates
+// the input, and then completes and emits the draft entry e.
 func (d *decider) rule(e *journal.Entry) error {
 	request := d.rulingInput()
 	if err := d.checkRulingInput(&request, e); err != nil {
@@ -62,7 +68,11 @@ func (d *decider) rule(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// checkRulingInput refuses a request that is wrong whatever the case's spans of time are. e is its draft.
+// checkRulingInput validates a ruling, which is a unit head's decision to excuse a past delay or charge it to a unit.
+// It makes only the checks that do not need the case's history.
+//
+// A new ruling must pass checkTerms. A request to revoke a ruling must give only that ruling's entry number, which must
+// be lower than that of the draft entry e.
 func (d *env) checkRulingInput(request *RulingInput, e *journal.Entry) error {
 	if err := d.checkReadable(request); err != nil {
 		return err
@@ -79,7 +89,8 @@ func (d *env) checkRulingInput(request *RulingInput, e *journal.Entry) error {
 	return nil
 }
 
-// checkReadable refuses a request with values that could not be parsed. One refusal lists them together.
+// checkReadable returns a refusal that lists the form fields in request.Unreadable, which the caller could not parse.
+// It returns nil if there are none.
 func (d *env) checkReadable(request *RulingInput) error {
 	var refusals []error
 	for _, name := range request.Unreadable {
@@ -92,8 +103,9 @@ func (d *env) checkReadable(request *RulingInput) error {
 	return joinRefusals(refusals...)
 }
 
-// checkTerms refuses a ruling unless it has a past period, and the district knows its officer and its unit, which are
-// both optional. One refusal lists the bad terms together.
+// checkTerms validates a new ruling, a unit head's decision to excuse a delay or charge it to a unit. The period must
+// not be empty, and must have ended by now. The officer and the unit are optional, but must be known to the district if
+// they are given. One refusal lists every invalid field.
 func (d *env) checkTerms(ruling *journal.Ruling, now time.Time) error {
 	var badStart, badEnd, badOfficer, badUnit error
 	if ruling.From.IsZero() {
@@ -108,7 +120,7 @@ func (d *env) checkTerms(ruling *journal.Ruling, now time.Time) error {
 		badEnd = blame(d.refuse(casefile.CodeTimer, textPeriodNotOver, casefile.RulingTo), casefile.RulingTo, casefile.Invalid)
 	}
 
-	// The period is past, so the officer who held the case may have left since.
+	// Accept a former officer too, because they may have left since the period ended.
 	if ruling.HeldBy != "" && !d.hasEverServed(ruling.HeldBy, now) {
 		reason := i18n.T("the district has never had the officer «%s»", ruling.HeldBy)
 		badOfficer = d.refuse(casefile.CodeNeeds, reason, casefile.RulingHeldBy)
@@ -119,10 +131,10 @@ func (d *env) checkTerms(ruling *journal.Ruling, now time.Time) error {
 	return joinRefusals(badStart, badEnd, badOfficer, badUnit)
 }
 
-// hasEverServed reports whether an officer has had a post in the district at some time before now.
+// hasEverServed reports whether officer was on the district's staff at any time before now.
 func (d *env) hasEverServed(officer string, now time.Time) bool {
 	for changed := d.org.NextChange(time.Time{}); !changed.IsZero() && changed.Before(now); {
-		inForce := changed.Add(calendar.Tick) // a record counts only after its instant
+		inForce := changed.Add(calendar.Tick) // a change to the organisation takes effect just after its timestamp
 		if d.org.At(inForce).IsServing(officer) {
 			return true
 		}
@@ -131,8 +143,11 @@ func (d *env) hasEverServed(officer string, now time.Time) bool {
 	return false
 }
 
-// rulingForm puts the terms of a ruling at the top of the form of EventRule or, if the command names a ruling to
-// revoke, that entry.
+// rulingForm adds fields at the top of o, the form on which a unit head excuses a delay or charges it to a unit. If the
+// command revokes an earlier ruling, the only added field is that ruling's entry number.
+//
+// If the actor may not send the command, the caller passes that refusal in refused, and rulingForm returns it.
+// Otherwise rulingForm refuses only values that could not be parsed.
 func (d *env) rulingForm(o *Option, refused error, now time.Time) error {
 	request := d.rulingInput()
 
@@ -148,11 +163,14 @@ func (d *env) rulingForm(o *Option, refused error, now time.Time) error {
 	}
 	o.Fields = append(fields, o.Fields...)
 
-	// A value that cannot be read leaves its field empty, so the command would not be tried.
+	// Report unparsable values here. They leave their fields empty, and an incomplete form is not validated any
+	// further.
 	return cmp.Or(refused, d.checkReadable(&request))
 }
 
-// termFields returns the fields for the terms of a ruling.
+// termFields returns the form fields for a ruling, a unit head's decision to excuse a delay or charge it to a unit. The
+// fields are the start and end of the period, and optionally the officer concerned and the unit to charge. given holds
+// the values entered so far.
 func (d *env) termFields(given *journal.Ruling, now time.Time) []Field {
 	bound := Field{kind: valueField, Type: procedure.Instant, Need: Required, Max: now.UTC().Format(time.RFC3339Nano)}
 	name := Field{kind: valueField, Type: procedure.String, Need: Optional}
@@ -164,8 +182,8 @@ func (d *env) termFields(given *journal.Ruling, now time.Time) []Field {
 	}
 
 	charge := field(name, casefile.RulingCharge, labelCharge, given.Charge != "")
-	// Only the units on whose time the actor may rule are offered. The actor Engine asks for anybody's form, as for a
-	// reader who has no part in the case, and so gets all units.
+	// Offer only the units on which the actor may rule. The actor journal.Engine requests a generic form, as for a
+	// viewer who has no part in the case, so it gets all units.
 	for _, unit := range d.view.Units() {
 		if d.cmd.Actor == journal.Engine || casefile.MayRuleOn(d.view, d.cmd.Actor, &unit) {
 			charge.Choices = append(charge.Choices, Choice{Value: unit.ID, Title: unit.Title})

@@ -13,9 +13,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file has the built-in commands of ordinary work. Their rows are in builtin.go.
+// This file has the built-in commands for everyday work, such as claim, assign, forward and note. The table in
+// builtin.go says which functions handle each command.
 
-// checkOpen refuses a command on an ended case, and one whose sender has not seen what was done since.
+// checkOpen refuses the command if the case has ended, or if the command is stale because the case has changed since
+// the sender read it (see Command.Expect).
 func (d *env) checkOpen(time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(casefile.CodeClosed, textEnded(d.m, d.c))
@@ -23,7 +25,8 @@ func (d *env) checkOpen(time.Time) error {
 	return d.checkExpect()
 }
 
-// checkActive is checkOpen for a command that a suspended case does not admit either.
+// checkActive refuses the command if the case has ended or is suspended, or if the case has changed since the sender
+// read it.
 func (d *env) checkActive(now time.Time) error {
 	if !d.c.Ended() && d.c.Suspended() {
 		return d.refuse(casefile.CodeSuspended, textSuspended)
@@ -31,7 +34,8 @@ func (d *env) checkActive(now time.Time) error {
 	return d.checkOpen(now)
 }
 
-// checkAssignable refuses to change the officer of a case that has ended or, in edition 4, is suspended.
+// checkAssignable checks that the case can be claimed, released or assigned: it must be open, and unchanged since the
+// sender read it. Under rules edition 4, which is kept for replaying old journals, the case must also not be suspended.
 func (d *env) checkAssignable(now time.Time) error {
 	if d.isEdition4() {
 		return d.checkActive(now)
@@ -39,18 +43,24 @@ func (d *env) checkAssignable(now time.Time) error {
 	return d.checkOpen(now)
 }
 
-// refuseEvent refuses an event that the case does not have in its state.
+// refuseEvent returns the refusal which says that the command's event is not available in the case's current state.
 func (d *env) refuseEvent() error {
 	return d.refuse(casefile.CodeNoSuchTransition, textNoSuchTransition(d.m, d.c, d.cmd.Event))
 }
 
-// authoriseAssignee admits whoever may act as the holder, unless the case is an opinion that they asked for.
+// authoriseAssignee checks that the actor may act as the case's assignee, personally or as a substitute. If the case is
+// a request for an opinion, the officers who asked for that opinion are refused. It returns the officer on whose behalf
+// the actor acts, or "".
 func (d *env) authoriseAssignee(now time.Time) (string, error) {
 	return d.unlessAsker(d.authorise(byAssignee, now))
 }
 
-// authoriseClaim admits whoever may act as the holder of a case that nobody has locked yet, unless not_by bars them or
-// the officer for whom they act.
+// authoriseClaim checks that the actor may claim the case, which reserves it for one officer. It returns the absent
+// officer for whom the actor is a substitute, or "".
+//
+// The case must not be reserved already, and the actor must be able to act as its assignee. Neither the actor nor the
+// absent officer may be barred from the current step by separation of duties, as when they would approve their own
+// draft.
 func (d *env) authoriseClaim(now time.Time) (string, error) {
 	if assignee := d.c.Assignee; assignee.IsLocked() {
 		return "", d.refuseWithNames(casefile.CodeNotYours, textClaimed(assignee.Officer))
@@ -68,8 +78,11 @@ func (d *env) authoriseClaim(now time.Time) (string, error) {
 	return whom, nil
 }
 
-// isBarredFromStep reports whether not_by denies an officer a move of the current state. A claim or an assignment must
-// not lock the case to such an officer, because no colleague could then make that move either.
+// isBarredFromStep reports whether separation of duties (not_by) bars the officer from at least one transition of the
+// current state. For example, whoever drafted a decision may not approve it.
+//
+// A barred officer must not claim the case or be assigned to it. That would lock their colleagues out, and nobody could
+// make the transition. Rules editions before 7 had no such check, so the result is false for them.
 func (d *env) isBarredFromStep(officer string) bool {
 	return !d.isBeforeEdition7() && d.isBarred(officer, transitionPlan{route: route{to: d.m.State(d.c.State)}})
 }
@@ -80,7 +93,9 @@ func textBarredFromStep(officer string) casefile.ReasonFunc {
 	}
 }
 
-// claim locks the case to the actor, or to whom they act for. That takes it from an officer who had it without a lock.
+// claim reserves the case for the actor, or for the officer on whose behalf the actor acts. It completes and emits the
+// draft entry e. An officer may claim a case that the engine gave automatically to a colleague, and e.TakenFrom then
+// records that colleague.
 func (d *decider) claim(e *journal.Entry) error {
 	e.Kind = journal.Claimed
 	e.Assignee = e.Assignee.WithOfficer(cmp.Or(e.For, e.Actor))
@@ -90,7 +105,9 @@ func (d *decider) claim(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// authoriseRelease admits the officer who has the case, and those who may assign it.
+// authoriseRelease checks that the actor may release the case, which puts it back in its unit's queue. The assigned
+// officer may do so, and so may the head of the assigned unit or of a unit above it. It returns the officer on whose
+// behalf the actor acts, or "".
 func (d *env) authoriseRelease(now time.Time) (string, error) {
 	officer := d.c.Assignee.Officer
 	if officer == "" {
@@ -111,14 +128,17 @@ func (d *decider) release(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// mayAssign reports whether an officer heads the holding unit or a unit above it.
+// mayAssign reports whether officer may assign the case to somebody: they must head the unit that has the case, or a
+// unit above it.
 func (d *env) mayAssign(officer string) bool { return d.view.Oversees(officer, d.c.Assignee.Unit) }
 
 func (d *env) authoriseAssign(now time.Time) (string, error) {
 	return d.requirePrincipal(now, d.mayAssign, textHeadOnly)
 }
 
-// checkAssignee checks that the command names a present officer of the holding unit in the holder's role.
+// checkAssignee validates Command.Officer, the officer to whom a unit head wants to assign the case. The officer must
+// have the assigned role in the assigned unit, must have access to the case, and must not be on leave. Separation of
+// duties must also allow the officer to do the current step.
 func (d *env) checkAssignee(now time.Time) error {
 	assignee := d.c.Assignee
 	officer := d.cmd.Officer
@@ -147,8 +167,11 @@ func (d *decider) assign(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// assignForm adds the choice of the officer, and returns why the option is refused, or nil. refused is the refusal of
-// the actor, or nil.
+// assignForm completes o, the form on which a unit head assigns the case, by adding a field for choosing the officer.
+// It returns the reason why the command is unavailable, or nil.
+//
+// If the actor may not assign the case, the caller passes that refusal in refused, and assignForm returns it. Otherwise
+// assignForm refuses only if the chosen officer is invalid or there is nobody to choose.
 func (d *env) assignForm(o *Option, refused error, now time.Time) error {
 	field := d.officerField(labelOfficer, d.presentOfficers(now))
 	o.Fields = append(o.Fields, field)
@@ -156,26 +179,28 @@ func (d *env) assignForm(o *Option, refused error, now time.Time) error {
 		return refused
 	}
 
-	// An empty field is no fault while there is somebody to choose.
+	// An empty field is not an error while there is somebody to choose.
 	if !field.Filled && len(field.Choices) > 0 {
 		return nil
 	}
 	return d.checkAssignee(now)
 }
 
-// authoriseForward admits the holder and, from rules edition 7, a head who oversees both the holding unit and the
-// receiving unit. That lets a head end a dispute between two units.
+// authoriseForward checks that the actor may forward the case to the unit in Command.Unit; see authoriseForwardTo for
+// who may. It returns the officer on whose behalf the actor acts, or "".
 func (d *env) authoriseForward(now time.Time) (string, error) {
 	receivers := forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c)
-	// If the command names no valid receiver, any will do here, so that checkForward can say what is wrong.
+	// If the command names no valid unit, authorise against all possible units, so that checkForward can then report
+	// the invalid input.
 	if slices.Contains(receivers, d.cmd.Unit) {
 		receivers = []string{d.cmd.Unit}
 	}
 	return d.authoriseForwardTo(receivers, now)
 }
 
-// authoriseForwardTo checks that the actor may forward the case to at least one of the receivers, and returns whom
-// the actor acts for.
+// authoriseForwardTo checks that the actor may forward the case to at least one of the units in receivers. The assignee
+// may do so. From rules edition 7, so may a head who supervises both the current unit and the receiving unit, which
+// lets that head end a dispute between the two. It returns the officer on whose behalf the actor acts, or "".
 func (d *env) authoriseForwardTo(receivers []string, now time.Time) (string, error) {
 	whom, refused := d.authoriseAssignee(now)
 	if refused == nil || d.isBeforeEdition7() {
@@ -193,29 +218,30 @@ func (d *env) authoriseForwardTo(receivers []string, now time.Time) (string, err
 	return d.unlessAsker(whom, nil)
 }
 
-// checkForward refuses a forward that has no valid receiver.
+// checkForward returns a refusal unless Command.Unit names a unit to which the case can be forwarded.
 func (d *env) checkForward(time.Time) error {
 	_, err := d.forwardAssignee()
 	return err
 }
 
-// forwardAssignee checks that the command names another unit that is bound to the owner role or to a role in
-// forward_to. It returns that unit.
+// forwardAssignee returns the assignee that the case gets if it is forwarded to Command.Unit. A forward passes the case
+// to another unit without changing its state. That unit must have the role that owns the current state, or a role in
+// the state's forward_to list. Otherwise forwardAssignee returns a refusal that lists the valid units.
 func (d *env) forwardAssignee() (journal.Assignee, error) {
 	state := d.m.State(d.c.State)
 	unit := d.cmd.Unit
 	if unit != "" && d.c.MayGoTo(unit) {
 		for _, role := range rolesToForwardTo(state) {
 			if slices.Contains(d.c.UnitsFor(d.m, d.view, role), unit) {
-				// The step stays the same, so another office that has to do it stays too. A confidential case must
-				// have a reader in the new unit.
+				// Keep Office, because a forward does not change which other office does the step. If the case is
+				// confidential, somebody in the new unit must be able to read it.
 				assignee := journal.Assignee{Unit: unit, Role: role, Office: d.c.Assignee.Office}
 				return assignee, d.checkSomebodyIsLeft(assignee, "")
 			}
 		}
 	}
 
-	// The forward is refused. If no unit could receive it, asking the actor to name another would be in vain.
+	// The forward is refused. Ask the actor to name another unit only if some unit could receive the case.
 	allowed := forwardTargets(d.m, d.view, state, d.c)
 	if len(allowed) == 0 {
 		return journal.Assignee{}, d.refuse(casefile.CodeNoSuchTransition, textNoReceiver)
@@ -228,12 +254,14 @@ func (d *env) forwardAssignee() (journal.Assignee, error) {
 	return journal.Assignee{}, blame(refusal, casefile.UnitName, casefile.Invalid)
 }
 
-// rolesToForwardTo returns the roles in which a unit may receive a forward in a state, the owner first.
+// rolesToForwardTo returns the roles whose units may receive a case that is forwarded in state. The role that owns the
+// state comes first.
 func rolesToForwardTo(state *procedure.State) []string {
 	return append([]string{state.Owner}, state.ForwardTo...)
 }
 
-// forward completes and emits the draft that hands the case to the unit which checkForward has checked.
+// forward passes the case to the unit in Command.Unit without changing its state, by completing and emitting the draft
+// entry e.
 func (d *decider) forward(e *journal.Entry) error {
 	assignee, err := d.forwardAssignee()
 	if err != nil {
@@ -242,7 +270,8 @@ func (d *decider) forward(e *journal.Entry) error {
 	e.Kind = journal.Forwarded
 	d.setFacts(nil, "", e.At)
 
-	// As in a move, the case remembers the officer whom it leaves, and returns to its last one in the next unit.
+	// As in a transition, remember the officer whom the case leaves, and prefer the officer who last had the case in
+	// the receiving unit.
 	next := transitionPlan{route: route{to: d.m.State(d.c.State)}, assignee: assignee}
 	next.departure = d.departureBy(e.Actor, e.For, byAssignee)
 	next.assignee = d.withLastOfficer(next)
@@ -253,11 +282,14 @@ func (d *decider) forward(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// forwardForm adds the choice of the unit, and returns why the option is refused, or nil. refused is the refusal of
-// the actor, or nil.
+// forwardForm completes o, the form for forwarding the case, by adding a field for choosing the receiving unit. It
+// returns the reason why the command is unavailable, or nil.
+//
+// If the actor may not forward the case, the caller passes that refusal in refused, and forwardForm returns it.
+// Otherwise forwardForm refuses only if the chosen unit is invalid or there is no unit to choose.
 func (d *env) forwardForm(o *Option, refused error, now time.Time) error {
 	targets := forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c)
-	if refused == nil { // a head is offered only the units that they oversee
+	if refused == nil { // offer a head only the units that they supervise
 		targets = slices.DeleteFunc(targets, func(unit string) bool {
 			_, err := d.authoriseForwardTo([]string{unit}, now)
 			return err != nil
@@ -269,14 +301,16 @@ func (d *env) forwardForm(o *Option, refused error, now time.Time) error {
 		return refused
 	}
 
-	// An empty field is no fault while there is a unit to choose.
+	// An empty field is not an error while there is a unit to choose.
 	if d.cmd.Unit == "" && len(field.Choices) > 0 {
 		return nil
 	}
 	return d.checkForward(now)
 }
 
-// checkHandBack refuses to hand a document back to the applicant, unless all requested documents have arrived.
+// checkHandBack checks that an officer can now hand a document back to the applicant because it is not what was
+// requested. That is possible only after all the requested documents have arrived, and before the case leaves the state
+// in which it waited for them.
 func (d *env) checkHandBack(now time.Time) error {
 	if err := d.checkActive(now); err != nil {
 		return err
@@ -317,7 +351,9 @@ func (d *env) checkResume(now time.Time) error {
 	return nil
 }
 
-// authoriseResume admits those who may make the move that suspended the case, and the heads above them.
+// authoriseResume checks that the actor may resume the suspended case. Anybody who is entitled to make the suspending
+// transition may also resume the case. So may the heads who supervise those officers, except when an old journal is
+// replayed under rules edition 4. It returns the person on whose behalf the actor acts, or "".
 func (d *env) authoriseResume(now time.Time) (string, error) {
 	by := d.c.SuspendingTransition(d.m.State(d.c.State)).By
 	whom, refused := d.authorise(by, now)
@@ -337,7 +373,10 @@ func (d *decider) takeResume(e *journal.Entry) error {
 	return d.resume(e)
 }
 
-// authoriseAnswer admits those whom the command's first finding concerns.
+// authoriseAnswer checks that the actor may respond to the first question in Command.Questions. A question asks for an
+// explanation of a finding, which is a detected problem such as buck-passing. The officers whom the question names may
+// respond, and so may the heads of the units that it names. authoriseAnswer returns the officer on whose behalf the
+// actor acts, or "".
 func (d *env) authoriseAnswer(now time.Time) (string, error) {
 	if len(d.cmd.Questions) == 0 || len(d.cmd.Questions[0].Parties) == 0 {
 		return "", d.refuse(casefile.CodeNoFinding, textNoFinding)
@@ -352,16 +391,18 @@ func (d *decider) answerFindings(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// presentOfficers returns the eligible officers who are not on leave, shut out of a confidential case, or barred from
-// the step by not_by.
+// presentOfficers returns the officers to whom a unit head can assign the case now. They must have the assigned role in
+// the assigned unit, must not be on leave, and must have access if the case is confidential. They also must not be
+// barred by separation of duties, as when they would approve their own draft or give an opinion that they asked for.
 func (d *env) presentOfficers(now time.Time) []string {
 	return slices.DeleteFunc(d.c.EligibleOfficers(d.view), func(officer string) bool {
 		return !d.view.AwayUntil(officer, now).IsZero() || d.isShutOut(officer) || d.isBarredFromStep(officer)
 	})
 }
 
-// BackAtWork returns when an officer who is on leave at now is next at work, by their
-// leave and the calendar. It returns zero if they are not on leave.
+// BackAtWork returns when an officer who is on leave at now will be back: the first time after the leave at which the
+// office is open according to cal. For example, if the leave ends on Friday evening and the office is closed at
+// weekends, the result is opening time on Monday. BackAtWork returns zero if the officer is not on leave.
 func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, now time.Time) (back time.Time) {
 	// Another period of leave may have begun by the time that the office next opens.
 	for until := org.AwayUntil(officer, now); !until.IsZero(); until = org.AwayUntil(officer, back) {
@@ -370,7 +411,8 @@ func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, 
 	return back
 }
 
-// forwardTargets returns the units to which the holder may forward the case.
+// forwardTargets returns the IDs of the other units to which c can be forwarded while it is in state, without
+// duplicates.
 func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedure.State, c *casefile.Case) []string {
 	var units []string
 	for _, role := range rolesToForwardTo(state) {
@@ -383,7 +425,9 @@ func forwardTargets(m *procedure.Machine, org *organisation.View, state *procedu
 	return units
 }
 
-// questionsTo returns copies of the command's questions that concern a person.
+// questionsTo returns copies of the questions in Command.Questions that the given person may answer. A question asks
+// officers to explain a detected problem, such as buck-passing. The person answers all of the returned questions with
+// one response.
 func (d *env) questionsTo(person string) []journal.Question {
 	var questions []journal.Question
 	for _, question := range d.cmd.Questions {

@@ -14,10 +14,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// childID derives a child's id, so that a request delivered twice names one case. The id
-// is a version 8 UUID: the first 16 bytes of the SHA-256 of "motcua-child-1", the
-// parent's id, the child's name and the number of the requesting entry, each followed by a
-// zero byte, with version and variant bits set.
+// childID returns the ID of a new child case. The parameters are the parent's ID, the request's name, and the sequence
+// number of the parent's entry that makes the request. The ID is deterministic, so a request that is delivered twice
+// opens only one case.
+//
+// The ID is a version 8 UUID: the first 16 bytes of a SHA-256 hash, with the version and variant bits set. The hash
+// covers "motcua-child-1", parent, name and seq in decimal, each followed by a zero byte.
 func childID(parent, name string, seq int64) string {
 	var text []byte
 	for _, part := range [...]string{"motcua-child-1", parent, name, strconv.FormatInt(seq, 10)} {
@@ -39,27 +41,29 @@ func childID(parent, name string, seq int64) string {
 	return string(id)
 }
 
-// checkChildUnits checks the units that the command names for the children of the next state, and that it names
-// those which a person has to choose.
+// checkChildUnits validates the units that the command has chosen for new child cases. A child case asks another office
+// for an opinion or for other work, and is opened when the case enters the destination state. The command is refused if
+// it names an invalid unit, or omits a unit that the actor has to choose.
 func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refused error) {
 	var opens []procedure.Child
-	if to != nil { // a move that enters no state opens no children
+	if to != nil { // nil if the transition stays in its state, and so opens no children
 		opens = to.Opens
 	}
 
-	// A unit for a child that the state does not declare is refused rather than silently ignored.
+	// Refuse a unit for a child that the state does not declare, rather than silently ignore it.
 	for _, named := range choice.children {
 		if !slices.ContainsFunc(opens, func(c procedure.Child) bool { return c.Name == named.Child }) {
 			refused = joinRefusals(refused, d.refuseUnit(casefile.UnitPrefix+named.Child))
 		}
 	}
 
-	// addressOf is called only for its refusal. A child that this move does not request needs no unit. requestSteps
-	// checks the unit of a request for steps, which the desk may have to take over instead.
+	// Check the unit of each child that will really be requested, by calling addressOf only for its error. Skip a child
+	// that asks another office to do the state's work (IsSteps). Such a request is not always sent, so requestSteps
+	// checks its unit instead.
 	for i := range opens {
 		declared := &opens[i]
 		isAsked, err := d.asks(declared, choice)
-		if err != nil { // requestChildren reports a guard that fails
+		if err != nil { // requestChildren reports a condition that cannot be evaluated
 			continue
 		}
 		if isAsked && !declared.IsSteps() {
@@ -70,11 +74,14 @@ func (d *decider) checkChildUnits(to *procedure.State, choice unitChoice) (refus
 	return refused
 }
 
-// requestChildren adds to the draft the requests that the state makes, and recalls the open ones that they replace.
+// requestChildren adds a request to the draft entry for each child case that the destination state opens. A child case
+// asks another office for an opinion or for other work. If an earlier request of the same name is still open, the entry
+// also recalls that request. The choice parameter holds any units that the command names for the children.
 func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, choice unitChoice) error {
 	for i := range to.Opens {
 		declared := &to.Opens[i]
-		// The steps of a state at another office have no condition, and the desk may have to act for that office.
+		// This child asks another office to do the state's work. It has no condition, and requestSteps decides whether
+		// it can be sent.
 		if declared.IsSteps() {
 			if err := d.requestSteps(entry, to, choice); err != nil {
 				return err
@@ -86,7 +93,7 @@ func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, cho
 		if err != nil {
 			return d.refuseFailedGuard(err)
 		}
-		if !isAsked { // its condition is false, or the office has had the same question already
+		if !isAsked { // the condition is false, or the office has already been asked the same question
 			continue
 		}
 
@@ -100,7 +107,11 @@ func (d *decider) requestChildren(entry *journal.Entry, to *procedure.State, cho
 	return nil
 }
 
-// newChildRequest returns the draft's request for a declared child.
+// newChildRequest builds the request that opens a child case for another office. It works out the child's ID, district,
+// unit, time limit and initial data from the procedure's declaration of the child. The choice parameter holds any unit
+// that the command names for the child.
+//
+// The request is meant for the given draft entry, but the caller must add it there.
 func (d *decider) newChildRequest(
 	entry *journal.Entry, declared *procedure.Child, choice unitChoice,
 ) (journal.ChildRequest, error) {
@@ -119,17 +130,17 @@ func (d *decider) newChildRequest(
 	}
 
 	// Officers who are barred from a confidential case are barred from its children in this district too.
-	if !req.InOtherDistrict { // the ids of officers mean nothing in another district
+	if !req.InOtherDistrict { // officer IDs mean nothing in another district
 		req.Excluded = d.c.ExcludedOfficers()
 	}
-	// Whoever asks for an opinion must not give it, so the child has to know who asked.
+	// Whoever asks for an opinion must not give it, so record who asked.
 	if declared.IsOpinion() {
 		req.Askers = d.askersOf(entry, declared.Name)
 	}
 	if err := d.resolveLimit(entry, declared, &req); err != nil {
 		return journal.ChildRequest{}, err
 	}
-	// The office has no district to which the request could go, so the unit that holds this case acts for it.
+	// The office has no district to send the request to, so this case's own unit records the office's answer.
 	if district == "" {
 		d.giveToDesk(&req, entry, journal.OfficeUnbound)
 	}
@@ -138,10 +149,12 @@ func (d *decider) newChildRequest(
 	return req, nil
 }
 
-// passToChild copies into a request the classes, values and documents that the child starts with.
+// passToChild copies into req the data with which a child case starts: the field values and documents that
+// declared.With lists, under the child's names for them.
 func (d *decider) passToChild(req *journal.ChildRequest, declared *procedure.Child) {
-	// An opinion or a run of steps chooses its limits by the classes of this case. A child that has a written procedure
-	// records its own.
+	// IsRequest means that the child has no procedure of its own, as with a request for an opinion. Its time limits
+	// depend on the categories of this case's district, such as "remote", so pass those on. Any other child records its
+	// own categories.
 	if declared.IsRequest() {
 		req.Classes = d.facts.Classes()
 	}
@@ -159,15 +172,16 @@ func (d *decider) passToChild(req *journal.ChildRequest, declared *procedure.Chi
 			continue
 		}
 
-		// The name "true" stands for that constant, unless the procedure has a field of that name.
-		// Any other name is of something that the case has not received, and the child starts without it.
+		// The name "true" stands for the boolean constant, unless the procedure has a field of that name. Any other
+		// name refers to something that the case has not received, so the child starts without it.
 		if pair.From == procedure.PassesTrue && d.m.Field(pair.From) == nil {
 			req.Data = append(req.Data, journal.FieldValue{Name: pair.To, Value: procedure.Value{Type: procedure.Boolean, Int: 1}})
 		}
 	}
 }
 
-// notifyChildren adds a notice for each open child of a case that ends.
+// notifyChildren adds a notice for each open child case to e, the draft entry that ends the case. The notice tells the
+// child that its parent has ended.
 func (d *env) notifyChildren(e *journal.Entry) {
 	for i := range d.c.Children {
 		if ch := &d.c.Children[i]; ch.Open() {
@@ -176,14 +190,16 @@ func (d *env) notifyChildren(e *journal.Entry) {
 	}
 }
 
-// ErrNotRelated means that a delivery names a case that is neither a child nor the
-// parent of the case it was sent to.
+// ErrNotRelated means that the engine delivered a message between a parent case and a child case to a case that has no
+// such parent or child.
 var ErrNotRelated = errors.New("decider: the delivery is not from a child or the parent of this case")
 
-// decideDelivery decides a delivery, which is a command by which the engine passes news between related cases.
-// It returns done == false for any other command. A child's opening is decided like any other opening.
+// decideDelivery handles the command if it is a delivery: a message that the engine itself sends to a case, usually
+// about a related case, such as "your child case has ended". It returns done == false for any other command, which the
+// caller must then handle. The opening of a child case is handled like any other opening, and not here.
 func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
-	// Deliveries skip authorisation, so no caller may pose as one. A caller's command has an id or a person as actor.
+	// Deliveries skip authorisation, so an outside command must never be taken for a delivery. An outside command has
+	// an ID, or has a person as its actor.
 	if d.cmd.ID != "" || journal.IsPerson(d.cmd.Actor) {
 		return false, nil
 	}
@@ -202,13 +218,14 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 	case journal.EventErase:
 		return true, d.propagateErase(now)
 	case journal.EventCorrect:
-		// The scheduler sets Passed in each correction that it delivers. A command without it goes on as an ordinary
-		// correction and is refused, because only an officer may ask for one.
+		// cmd.Passed holds corrected values that a parent or child case passes on, and the scheduler always sets it.
+		// Without it, the command is handled as an ordinary correction and refused, because only an officer may request
+		// a correction.
 		if d.cmd.Passed != nil {
 			return true, d.takePassed(now)
 		}
 	case journal.EventExclude:
-		if d.cmd.Actor == journal.Parent { // an exclusion from Engine must be refused
+		if d.cmd.Actor == journal.Parent { // only a parent case passes on an exclusion; one from Engine must be refused
 			return true, d.takeExclusion(now)
 		}
 	case journal.EventChildEnded:
@@ -227,7 +244,9 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 	return false, nil
 }
 
-// childEnded records how a child ended and the values it returns.
+// childEnded handles the engine's message that a child case, such as a request for another office's opinion, has ended.
+// It writes an entry in the parent with the child's outcome and the values that the child returns. It ignores a
+// repeated or outdated message.
 func (d *decider) childEnded(now time.Time) error {
 	end := d.cmd.End
 	if end == nil || d.c.Child(end.Case) == nil {
@@ -235,10 +254,10 @@ func (d *decider) childEnded(now time.Time) error {
 	}
 	child := d.c.Child(end.Case)
 
-	// The child's last ending may be recorded already, or a later reopening may have overtaken this delivery.
+	// The ending may be recorded already, or the message that the child was reopened may have arrived before this one.
 	isRepeated := !child.Open() || d.cmd.Sender.isBefore(child.Heard)
-	// end.Event is set if the child ended because this case had recalled it. If the case is open and the request is
-	// current all the same, a reopening has undone the recall, and the child is about to be reopened too.
+	// end.Event is set if the child ended because this case told it to stop. But if this case is open and still wants
+	// the answer, it must have been reopened since. The child is then about to be reopened too, so ignore its ending.
 	isRecallUndone := end.Event != "" && !d.c.Ended() && d.c.IsCurrent(child)
 	if isRepeated || isRecallUndone {
 		return nil
@@ -258,42 +277,47 @@ func (d *decider) childEnded(now time.Time) error {
 	entry.Child.Followed = end.Followed
 	entry.Child.IsCrossed = d.isCrossed(child, end)
 	entry.IsSilence = end.IsSilent
-	// The answer to a request of steps is a move, and its values reach the case only with that move; see offerAnswer.
+	// If the child's office did the work of one of this case's states, it answers by choosing this case's next
+	// transition. Its values reach this case only with that transition; see offerAnswer.
 	if child.IsSteps {
 		d.recordAnswer(entry, child, end)
 		return d.emit(entry)
 	}
-	// The asked district did not take the request, so the desk of this case may have to record the office's answer.
+	// The other district declined the request, so this case's own unit may have to record the office's answer.
 	if end.IsDeclined {
 		if err := d.askDeskInstead(entry, child); err != nil {
 			return err
 		}
 	}
 
-	// The case keeps the reason for an opinion, because its officers may have no right to read the request itself.
+	// Copy the reason for an opinion, because this case's officers may have no right to read the child case.
 	if _, opinion := procedure.SplitRequest(child.Procedure); opinion != "" {
 		entry.Reason = end.Reason
 	}
 	entry.Data = appendRenamed(entry.Data, end.Data, returnedFields(d.m, child))
 
-	// An answer does not count if a later request has replaced it, or if the child is set aside: the case has acted on
-	// an earlier answer that was then undone, and no head has let it return. The values are then recorded but withheld
-	// from the case, which takes them if it returns to a time when the request counted. In a ChildEnded entry,
-	// WasActedOn is the mark for that. An answer to a replaced request needs no mark if it has no values to withhold.
+	// The answer does not count if a later request has replaced this one. Nor does it count if the child is set aside,
+	// which means that the case acted on an earlier answer and the child was then reopened.
+	//
+	// Record the values of such an answer without applying them. In a ChildEnded entry, WasActedOn marks them as
+	// withheld. The case applies them if it is later rolled back to a point at which the request counted. An answer to
+	// a replaced request needs no mark if it has no values.
 	answersReplacedRequest := !d.c.IsCurrent(child) && len(entry.Data) > 0
 	if child.IsSetAside() || answersReplacedRequest {
 		entry.Child.WasActedOn = true
 		return d.emit(entry)
 	}
 
-	// A returned value may be the date on which an "until" limit is due.
+	// A returned value may be the date that an "until" time limit refers to, so update those due dates.
 	if err := d.moveUntilDates(entry); err != nil {
 		return err
 	}
 	return d.emit(entry)
 }
 
-// appendRenamed adds to a sorted list the values that pairs name, under their new names.
+// appendRenamed copies field values between a parent case and a child case, which may use different field names. For
+// each pair, it finds pair.From in values and stores it in list as pair.To, replacing any value of that name. Missing
+// values are skipped. list must be sorted by name, and so is the result.
 func appendRenamed(list, values []journal.FieldValue, pairs []procedure.Pair) []journal.FieldValue {
 	for _, pair := range pairs {
 		if found := journal.FindFieldValue(values, pair.From); found != nil {
@@ -305,7 +329,8 @@ func appendRenamed(list, values []journal.FieldValue, pairs []procedure.Pair) []
 	return list
 }
 
-// returnedFields returns the fields that the procedure copies back from a child.
+// returnedFields returns the fields that procedure m copies from the child case ch to its parent, as pairs of the
+// child's and the parent's field names. It returns nil if the transition that requested ch was undone.
 func returnedFields(m *procedure.Machine, ch *casefile.Child) []procedure.Pair {
 	if ch.IsDropped {
 		return nil
@@ -313,7 +338,8 @@ func returnedFields(m *procedure.Machine, ch *casefile.Child) []procedure.Pair {
 	return declaration(m, ch).Returns
 }
 
-// declaration returns what the procedure says about a child. It is empty for an unknown one.
+// declaration returns the part of procedure m that declares the child case ch. If m does not declare ch, the result is
+// an empty declaration, and never nil.
 func declaration(m *procedure.Machine, ch *casefile.Child) *procedure.Child {
 	if ch.IsAdvisory() && m.Advisory() != nil {
 		return m.Advisory()
@@ -322,7 +348,8 @@ func declaration(m *procedure.Machine, ch *casefile.Child) *procedure.Child {
 		return state.Child(ch.Name)
 	}
 
-	// An opinion may be asked for in a state that does not open it. Its declarations differ only in their conditions.
+	// An officer may ask for an opinion in a state that does not declare it. Any state's declaration will do, because
+	// they differ only in their conditions.
 	for _, state := range m.States {
 		if declared := state.Child(ch.Name); declared != nil && declared.IsOpinion() {
 			return declared
@@ -331,14 +358,15 @@ func declaration(m *procedure.Machine, ch *casefile.Child) *procedure.Child {
 	return &procedure.Child{}
 }
 
-// parentEnded records in a child that its parent has ended or no longer needs it, and which move the child
-// will take, at once or when it resumes.
+// parentEnded handles the engine's message to a child case that its parent has ended or no longer needs it. It writes
+// an entry that names the transition which the child will make in response, either at once or when its suspension ends.
+// It ignores a repeated or outdated message.
 func (d *decider) parentEnded(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, journal.EventParentEnded)
 	}
-	// The child may have been told already, or the news of the parent's later reopening may have overtaken this
-	// delivery.
+	// The child may have been notified already, or the message that the parent was reopened may have arrived before
+	// this one.
 	if d.c.Notified || d.cmd.Sender.isBefore(d.c.Fold.ParentHeard) {
 		return nil
 	}
@@ -346,11 +374,14 @@ func (d *decider) parentEnded(now time.Time) error {
 	e := d.draft(now, journal.Notified)
 	e.Event = journal.EventParentEnded
 	e.Child = journal.RelativeEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
-	if d.c.Ended() { // nothing is left to stop, but the record keeps a repeated delivery from acting after a reopening
+	// An ended case has nothing to stop, but record the message so that a duplicate has no effect if the case is
+	// reopened.
+	if d.c.Ended() {
 		return d.emit(e)
 	}
 
-	// Compile allows a state at most one move for the parent. If it has none, the child continues on its own.
+	// A compiled procedure has at most one transition per state that the parent can trigger. If there is none, the
+	// child continues on its own.
 	for _, transition := range d.m.State(d.c.State).Transitions {
 		if slices.Contains(transition.By, procedure.ByParent) {
 			e.Child.Event = transition.Event
@@ -359,7 +390,9 @@ func (d *decider) parentEnded(now time.Time) error {
 	return d.emit(e)
 }
 
-// childNotified records in the parent how a child reacted to its notice.
+// childNotified handles a child case's reply to the notice that its parent has ended or no longer needs it. It writes
+// an entry in the parent which says what transition, if any, the child makes in response. Only the child's first reply
+// is recorded.
 func (d *decider) childNotified(now time.Time) error {
 	reply := d.cmd.Reply
 	if reply == nil || d.c.Child(reply.Case) == nil {

@@ -10,20 +10,26 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Nobody answers their own question. The request for an opinion records its askers, and the opinion is closed to them
-// for everything that could decide the answer: its moves, claiming, forwarding and corrections. They may still read it,
-// add notes and, as heads, assign it to somebody else.
+// This file stops officers from answering their own requests for an opinion. The request records who asked for the
+// opinion (the askers). In the child case that gives the opinion, an asker cannot do anything that could decide the
+// answer: make a transition, claim, forward or correct. An asker may still read that case and add notes, and a head may
+// still assign it to somebody else.
 
-// askersOf returns the ChildRequest.Askers of an opinion that the draft requests. Whoever asked an earlier round stays
-// an asker. Otherwise they could have a colleague repeat the question, and then lift the objection themselves.
+// askersOf returns the officers who count as asking for the opinion called name, which the draft entry e requests from
+// another office. These officers may not give the opinion themselves. The result is sorted.
+//
+// Officers who asked for the same opinion earlier are included. Otherwise they could have a colleague repeat the
+// request, and then withdraw the other office's objection themselves.
 func (d *env) askersOf(e *journal.Entry, name string) []string {
-	// If no officer makes the move, as when it is automatic, the question comes from the last one who moved the case.
+	// If no officer makes this transition, as when it is automatic, the last officer who made a transition counts as
+	// asking.
 	by := casefile.MoverOf(e)
 	if by.Actor == "" {
 		by = d.c.Fold.LastMover
 	}
 
-	// The officer who holds the case counts too, or they could have a colleague ask and then answer themselves.
+	// The assigned officer counts too, because otherwise they could have a colleague ask, and then give the opinion
+	// themselves.
 	askers := []string{by.Actor, by.Principal, d.c.Assignee.Officer}
 	for i := range d.c.Children {
 		if earlier := &d.c.Children[i]; earlier.Name == name {
@@ -33,26 +39,30 @@ func (d *env) askersOf(e *journal.Entry, name string) []string {
 
 	askers = slices.DeleteFunc(askers, func(officer string) bool { return officer == "" })
 	if len(askers) == 0 {
-		return nil // no officer was involved; a decoded entry has nil then too, and not an empty list
+		return nil // return nil and not an empty list, to match an entry decoded from the journal
 	}
 	slices.Sort(askers)
 	return slices.Compact(askers)
 }
 
-// checkNotAsker refuses the command if its actor, or the officer for whom they act, has asked for this opinion.
+// checkNotAsker stops officers from answering their own request. If the case is a request for an opinion, it refuses
+// the command when the actor asked for that opinion. It also refuses when whom, the officer on whose behalf the actor
+// acts, asked for it.
 func (d *env) checkNotAsker(whom string) error {
 	if len(d.c.Askers) == 0 || !journal.IsOfficer(d.cmd.Actor) {
 		return nil
 	}
 
-	// A sender who can name any actor could be an asker under a colleague's name.
+	// IsUnwitnessed means that the sender can name any actor, so an officer who asked could answer under a colleague's
+	// name.
 	if d.cmd.IsUnwitnessed {
 		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
 	}
 	return cmp.Or(d.refuseIfAsker(d.cmd.Actor), d.refuseIfAsker(whom))
 }
 
-// unlessAsker passes on the result of an authorisation, unless checkNotAsker refuses the command.
+// unlessAsker wraps a call to an authorise function, whose results are whom and err. If that call succeeded,
+// unlessAsker also checks that the actor is not answering their own request for an opinion; see checkNotAsker.
 func (d *env) unlessAsker(whom string, err error) (string, error) {
 	if err != nil {
 		return "", err
@@ -60,7 +70,8 @@ func (d *env) unlessAsker(whom string, err error) (string, error) {
 	return whom, d.checkNotAsker(whom)
 }
 
-// refuseIfAsker returns the refusal of not_by if an officer has asked for this opinion, and otherwise nil.
+// refuseIfAsker returns a separation-of-duties refusal if the case is a request for an opinion and officer is one of
+// those who asked for it. Otherwise it returns nil.
 func (d *env) refuseIfAsker(officer string) error {
 	if !d.c.IsAsker(officer) {
 		return nil
@@ -72,17 +83,22 @@ func (d *env) refuseIfAsker(officer string) error {
 	return withArg(d.refuseWithNames(casefile.CodeSeparation, reason, journal.EventOpen), "officer", officer)
 }
 
-// isHeldInAnyRole reports whether the case is an opinion to which this district's bindings do not apply. If another
-// district has asked for it, a role of the same name may mean something else here. No district binds the role of an
-// advisory opinion, and the desk that records an office's answer does not have that office's role.
+// isHeldInAnyRole reports whether the case is a request for an opinion that any officer of the asked unit may answer,
+// whatever their role. The district's usual mapping of roles to units does not apply if:
+//
+//   - another district asked, because a role of the same name may mean something else here;
+//   - the opinion is advisory (not declared by the procedure), because no district maps its role;
+//   - the asking unit records an outside office's answer itself, because that unit lacks the office's role.
 func (d *env) isHeldInAnyRole() bool {
 	isFromElsewhere := d.c.Parent.District != d.c.District
 	return d.m.IsOpinion() && (isFromElsewhere || d.m.IsAdvisory() || d.c.AtDesk != "")
 }
 
-// askedAssignee returns the unit that a request names, in [organisation.AnyRole].
+// askedAssignee returns the assignee for a request for an opinion, when any officer of the asked unit may answer it;
+// see isHeldInAnyRole. The named parameter is the asked unit. The assignee is that unit, or its successor if it was
+// dissolved, with the role [organisation.AnyRole]. askedAssignee returns a refusal if there is no such unit.
 func (d *decider) askedAssignee(next transitionPlan, named string) (journal.Assignee, error) {
-	// A request to the district in a field names no unit, and goes to the first that is bound to the opinion's role.
+	// A request that is addressed only to a district names no unit. Use the first unit that has the opinion's role.
 	if bound := d.view.BoundUnits(d.m.Name, next.to.Owner); named == "" && len(bound) > 0 {
 		named = bound[0]
 	}

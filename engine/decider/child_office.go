@@ -12,23 +12,30 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file has the work that other offices do for a case.
+// This file handles the steps of a case that another office does.
 //
-// A state with at waits for another office, which [Holder.Office] names. The office is the party of the handovers to
-// and from that state, and the holding unit only follows up. Entering the state makes one request, for all of the
-// office's steps. The request ends by choosing one of the state's moves, which the case makes at the same instant, with
-// the reason, values and documents that it needs. The loop policy counts such a return, but cannot refuse it. Leaving
-// the state in any other way recalls the request, and another value in the field that at names replaces it. No later
-// step waits for a request that its office reopens after the case has left the state.
+// A state with the key "at" waits for another office, which [journal.Assignee.Office] names. Handovers to and from that
+// state count as that office's, and the assigned unit only follows up.
 //
-// The desk makes the office's moves whenever the case has no open request to it, and at no other time. There is none if
-// the office has no district, if that district has declined the request, if the case could not make the chosen move,
-// or if the case is confidential. An opinion that no district takes opens at home instead; see [journal.DeskReason].
+// Entering the state opens one child case for all of the office's steps, called a steps request. The office ends the
+// request by choosing one of the state's transitions. The parent makes that transition at the same instant, with the
+// reason, values and documents that the transition needs. If the transition sends the case back, the loop policy counts
+// the return but cannot refuse it.
+//
+// Leaving the state in any other way recalls the request. If "at" names a field, changing that field replaces the
+// request. If the office reopens its request after the parent has left the state, no later step waits for it.
+//
+// The assigned unit (the desk) makes the office's transitions itself if, and only if, no steps request is open. That
+// happens if the office has no district, if its district declined the request, if the parent could not make the chosen
+// transition, or if the case is confidential. A request for an opinion that no district takes is opened in the parent's
+// own district instead; see [journal.DeskReason].
 
-// officeIn returns the office at which the move leaves the case in an open state, or zero.
+// officeIn returns the other office that does the work of the given state, or zero if the case's own unit does that
+// work. The state must not be final. The choice parameter holds any unit that the command has chosen within the other
+// office.
 func (d *decider) officeIn(state *procedure.State, choice unitChoice) journal.Office {
 	switch {
-	case d.c.AtDesk != "": // the owner of an opinion's only state is the office that was asked
+	case d.c.AtDesk != "": // this case records another office's opinion, and that office is the owner of its only step
 		return journal.Office{Name: state.Owner}
 	case state.WaitsFor != procedure.WaitsForAgency:
 		return journal.Office{}
@@ -36,29 +43,33 @@ func (d *decider) officeIn(state *procedure.State, choice unitChoice) journal.Of
 		return journal.Office{Name: state.Name}
 	}
 
-	// If the command has to choose among several units and has not, requestSteps refuses it afterwards.
+	// Ignore the error. If the command should have chosen a unit and did not, requestSteps refuses it later.
 	district, _, _ := d.addressOf(state.Request(), choice)
 	return journal.Office{Name: state.At, District: district}
 }
 
-// addressOf returns the district and the unit to which a child goes. The unit is "" if the child's district chooses it.
-// Both are "" for an office that has no district.
+// addressOf returns the district and the unit to which a request for a child case must be sent. The declared parameter
+// is the procedure's declaration of the child, and choice holds any unit that the command names for it.
+//
+// The returned unit is "" if the receiving district chooses the unit. Both results are "" if the office has no district
+// in the system.
 func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (district, unit string, err error) {
-	// An opinion or a run of steps has no units to choose from if its role is unbound, or a field names its district. A
-	// unit that the command names for it is then refused rather than silently ignored.
+	// IsRequest is true of a child without a procedure of its own, such as a request for an opinion. Such a child has
+	// no units to choose from if no unit has its role, or if a field names its district. Refuse a named unit rather
+	// than silently ignore it.
 	hasUnits := len(d.unitsToAsk(declared)) > 0
 	if declared.IsRequest() && !hasUnits && choice.unitOf(declared.Name) != "" {
 		return "", "", d.refuseUnit(casefile.UnitPrefix + declared.Name)
 	}
 
 	switch {
-	case declared.At == "": // the child opens in this district, where its own procedure's binding gives the unit
+	case declared.At == "": // the child opens in this district, and its own procedure determines the unit
 		return d.c.District, "", nil
 	case declared.IsAtField:
 		return d.placeOf(declared), "", nil
 	case declared.IsRequest() && !hasUnits:
-		// The desk acts for an unbound office. It cannot for a child with a written procedure, so pickUnitToAsk refuses
-		// that one if its role is unbound.
+		// No unit has the office's role, so this case's own unit acts for the office. That is impossible for a child
+		// with a procedure of its own, which pickUnitToAsk refuses below.
 		return "", "", nil
 	}
 
@@ -73,7 +84,9 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	return d.c.District, bound, nil
 }
 
-// placeOf returns the district in the field that a request's at names. It is "" if the field is unset or "other".
+// placeOf returns the district to which a request must go, when the procedure takes that district from a field of the
+// case. The field's name is declared.At. placeOf returns "" if the field is unset, or if it has the value "other",
+// which means an office outside the system.
 func (d *decider) placeOf(declared *procedure.Child) string {
 	if place := d.facts.Value(declared.At).Text; place != procedure.OtherDistrict {
 		return place
@@ -81,13 +94,17 @@ func (d *decider) placeOf(declared *procedure.Child) string {
 	return ""
 }
 
-// requestSteps adds to the draft the request for the steps of a state with at, unless the desk has to act for the
-// office.
+// requestSteps asks another office to do the work of the given state, by adding a request for a child case to the draft
+// entry.
+//
+// No request is sent if the office has no district in the system, or if the case is confidential and must not be
+// disclosed. The case's own unit then records the office's answer itself.
 func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, choice unitChoice) error {
-	// A request of steps gets all the values and documents of its case, which must not leave the readers of a
-	// confidential one. So the desk acts for the office.
+	// The request would carry all the case's values and documents, which only the readers of a confidential case may
+	// see.
 	if d.m.Confidential {
-		// The choice of a unit is recorded only in a request, so an audit could not decide the entry again.
+		// No request is sent, so the journal would not record a unit that the command names. Refuse such a unit,
+		// because an audit could not replay the command without it.
 		if choice.unitOf(state.Name) != "" {
 			return d.refuseUnit(casefile.UnitPrefix + state.Name)
 		}
@@ -98,40 +115,46 @@ func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, cho
 	if err != nil {
 		return err
 	}
-	// The office has no district. The desk needs no request, because it records the whole run with one move.
+	// AtDesk means that the office has no district. No child case is needed, because this case's own unit records all
+	// of the office's work in one transition.
 	if req.AtDesk != "" {
 		return nil
 	}
 	entry.ChildRequests = append(entry.ChildRequests, req)
 
-	// The request of an earlier visit is open if the office has reopened it, and must then be recalled. That of the
-	// current visit is left to recallSteps, so that the office does not get two notices.
+	// An earlier visit to this state may have left a request that is open again, because the office has reopened it.
+	// Recall that request. A request from the current visit is recalled by recallSteps instead, and the office must not
+	// get two notices.
 	if casefile.CurrentAmong(d.c.Children, req.Name) != d.c.StepsRequest() {
 		d.recallReplaced(entry, req.Name)
 	}
 	return nil
 }
 
-// giveToDesk makes the draft's request one that the unit which holds the case answers for the office.
+// giveToDesk is called when another office cannot receive the request req. It readdresses the request to this case's
+// own unit, whose officers then record the other office's answer on its behalf. That unit is the assignee in the given
+// draft entry. The why parameter says why the office cannot be asked directly.
 func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why journal.DeskReason) {
 	req.AtDesk = why
 	req.District = d.c.District
 	req.InOtherDistrict = false
 	req.Unit = entry.Assignee.Unit
-	req.Askers = nil // they record the office's answer, and give none of their own
+	req.Askers = nil // those who asked may record the answer, because it is the office's and not their own
 
-	// Any officer of the unit can record the answer, but that must not open a confidential case to more of them.
+	// Any officer of the unit may record the answer. For a confidential case, exclude the officers who cannot read the
+	// case, so that the request does not disclose it.
 	req.Excluded = d.c.ExcludedOfficers()
 	if !d.m.Confidential {
 		return
 	}
 	for _, officer := range d.view.OfficersInRole(req.Unit, organisation.AnyRole) {
-		// The draft may only now bring the case to this unit, so an officer in the holder's role also counts if they
-		// can read it on arrival.
+		// The entry may be bringing the case to this unit, so also count an officer in the assigned role who gets
+		// access on its arrival.
 		isReader := d.isOpenTo(officer)
 		if d.view.HasRole(officer, req.Unit, entry.Assignee.Role) {
 			isReader = isReader || d.readsOnArrival(officer, entry.Assignee)
-		} else if !d.c.Started() { // before the opening, isOpenTo is true of everybody, so only the opener counts
+		} else if !d.c.Started() {
+			// Before the opening, isOpenTo is true of everybody, so count only the officer who opens the case.
 			isReader = officer == entry.Actor
 		}
 
@@ -141,13 +164,16 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 	}
 }
 
-// askDeskInstead adds to the draft, which records that a district has declined a request, the opinion that opens at
-// home in its place. Nothing replaces an opinion that nobody awaits. An advisory one is replaced only while the
-// objection of its office stands, which nobody could lift otherwise.
+// askDeskInstead is called when another district has declined a request for an opinion. It adds a replacement request
+// to the draft entry. The replacement goes to this case's own unit, which then records the other office's answer.
+//
+// Nothing is added if the case no longer waits for the opinion. An opinion that an officer chose to ask for is not
+// replaced either, unless the office has an unresolved objection. Without a replacement, that objection could never be
+// withdrawn.
 func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child) error {
 	declared := declaration(d.m, declined)
 	isAwaited := !d.c.Ended() && d.c.Heeds(declined)
-	// The declaration is empty, and so no opinion, if the procedure does not know the request.
+	// If the procedure does not know the request, declared is empty and IsOpinion is false.
 	if !declared.IsOpinion() || !isAwaited {
 		return nil
 	}
@@ -162,7 +188,7 @@ func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child)
 		Procedure: declared.Procedure,
 		IsBinding: declined.IsBinding,
 	}
-	if declined.IsAdvisory() { // the officer gave the date, and the procedure has none
+	if declined.IsAdvisory() { // keep the date that the officer chose, because the procedure sets no limit
 		req.Limit = declined.Limit
 		req.Due = declined.Due
 	} else if err := d.resolveLimit(entry, declared, &req); err != nil {
@@ -175,23 +201,27 @@ func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child)
 	return nil
 }
 
-// recallSteps adds to a draft that takes the case away from an office a notice for that office, if it still has the
-// steps.
+// recallSteps tells another office to stop working on the case's current step, by adding a notice to the draft entry.
+// It is called when the entry takes the step away from that office. It does nothing if no office has an open request
+// for the step.
 func (d *env) recallSteps(entry *journal.Entry) {
 	if request := d.c.OpenStepsRequest(); request != nil {
 		entry.Notices = append(entry.Notices, journal.ChildNotice{ID: request.ID, District: request.District})
 	}
 }
 
-// isLeftToOffice reports whether the case is at an office that has the request, and a move of its state is that
-// office's.
+// isLeftToOffice reports whether transition is reserved for another office: that office has an open request to do the
+// current step of c, and transition is one of the answers that the office can choose.
 func isLeftToOffice(m *procedure.Machine, c *casefile.Case, transition *procedure.Transition) bool {
 	return c.OpenStepsRequest() != nil && m.State(c.State).IsOfficeTransition(transition)
 }
 
-// checkNotLeftToOffice refuses an officer who would answer for an office that has the request. whom is as in Entry.For.
+// checkNotLeftToOffice stops the case's own officers from pre-empting another office. While another office is doing the
+// current step, some transitions are for that office to choose, and an officer who tries to make one is refused. The
+// whom parameter is the person on whose behalf the actor acts, or "".
 func (d *env) checkNotLeftToOffice(transition *procedure.Transition, whom string) error {
-	// The preview of a due date has no office that could answer. A move may be the applicant's too.
+	// A preview of due dates (WaiveBy) is exempt, because no office could answer in a preview. So is an officer who
+	// acts for the applicant, because the applicant may be entitled to make the same transition.
 	isPreview := d.waive&WaiveBy != 0
 	isDesk := journal.IsOfficer(d.cmd.Actor) && whom != journal.Applicant
 	if isPreview || !isDesk || !isLeftToOffice(d.m, d.c, transition) {
@@ -205,20 +235,23 @@ func textOfficeHasStep(office i18n.Text) i18n.Text {
 	return i18n.T("«%s» is handling this step and must take this action itself; wait for that office, or ask a head to recall the request", office)
 }
 
-// recordAnswer completes the draft that records the end of a request of steps. It copies what the chosen move needs,
-// which reaches the case only with that move.
+// recordAnswer completes the draft entry which records that another office has finished doing a step for this case.
+// request is the child case in which the office worked, and end says how that child ended.
+//
+// The office answers by choosing one of this case's transitions. recordAnswer copies the reason, and the values and
+// documents which that transition accepts, into the entry. They are applied to the case only when the transition is
+// made.
 func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *ChildEnd) {
 	entry.Child.IsSteps = true
 
-	// A migration may have removed the state that the case has left, and a dropped or withdrawn request moves no case.
-	// The answer to a request that was only replaced is kept, because it counts again if a head lets the case return to
-	// that visit.
+	// Copy nothing if a migration has removed the state, or if the request was abandoned or recalled. Do copy the
+	// answer to a request that was merely replaced, because it counts again if the case is rolled back.
 	state := d.m.State(request.State)
 	if state == nil || request.IsDropped || request.IsWithdrawn {
 		return
 	}
 	transition := state.Transition(procedure.AnswerOf(end.State))
-	if transition == nil { // a request that was declined or recalled has chosen no move
+	if transition == nil { // a declined or recalled request has chosen no transition
 		return
 	}
 
@@ -236,8 +269,11 @@ func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *C
 	d.markUnchanged(entry, d.cmd.Unchanged)
 }
 
-// offerAnswer offers the move that the office has chosen, at the instant at which its request ended. If the case
-// cannot make that move, it is used up and the desk acts.
+// offerAnswer takes part in the search for the case's next automatic action, of which *first is the earliest found so
+// far. If another office has finished doing the current step, the transition that it chose is such an action. It is due
+// at the time when the office finished, and replaces *first if it comes earlier.
+//
+// A transition that has already been tried and has failed is not offered again. The case's own unit must then act.
 func (d *env) offerAnswer(first *alarm, state *procedure.State) {
 	request := d.c.StepsRequest()
 	if request == nil || request.Open() || !d.takesAnswerOf(request) {
@@ -250,19 +286,24 @@ func (d *env) offerAnswer(first *alarm, state *procedure.State) {
 	}
 }
 
-// inputOf returns the input of the move that an alarm triggers, as an entry that guards can read. It is nil unless
-// another office has chosen the move.
+// inputOf returns the input for a transition that another office has chosen. An office that does a step for this case
+// finishes by choosing the next transition, and supplies a reason, values and documents for it. inputOf returns them as
+// an entry, so that the transition's conditions can read them.
+//
+// The trigger parameter is the pending action that fires the transition. The result is nil if no office chose the
+// transition, as for a timeout.
 func (d *env) inputOf(trigger *alarm) *journal.Entry {
-	// Only a request of steps has answer set. An automatic move, such as one after all children, may name that request
-	// as its trigger too, but the office has not chosen it.
+	// Answer is set only for an office that did this case's steps. An automatic transition, such as one that waits for
+	// all children, may have the same child as its trigger, but the office did not choose it.
 	if trigger.child == nil || trigger.child.Answer == nil || trigger.transition.Automatic() {
 		return nil
 	}
 	request := trigger.child
 	input := &journal.Entry{Reason: request.Answer.Reason, Unchanged: request.Answer.Unchanged}
 
-	// The request began with copies of the case's values and documents. Those that come back unchanged are nothing new.
-	// They must neither make a return look like progress, nor undo what the case has changed since it sent them.
+	// The child began with copies of this case's values and documents, so omit those that come back unchanged.
+	// Otherwise they would look like new work when the office sends the case back, and could overwrite changes that
+	// this case has made since.
 	for _, fieldValue := range request.Answer.Data {
 		if !slices.Contains(d.c.Data, fieldValue) && !slices.Contains(request.SentData, fieldValue) {
 			input.Data = append(input.Data, fieldValue)
@@ -276,8 +317,9 @@ func (d *env) inputOf(trigger *alarm) *journal.Entry {
 	return input
 }
 
-// checkUnitsForSteps refuses to open a request of steps if the district has no unit for one of them. The request would
-// get stuck there, whereas the desk of the asking district can act for an office that has declined it.
+// checkUnitsForSteps is called before opening a child case in which this district carries out steps for another case.
+// It refuses the opening if any of the steps has no unit to do it, because the child would get stuck there. After a
+// refusal, the asking district can still record this office's answer itself.
 func (d *env) checkUnitsForSteps() error {
 	for _, step := range d.m.States {
 		if !step.Final() && len(d.c.UnitsFor(d.m, d.view, step.Owner)) == 0 {

@@ -5,14 +5,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file lets the requests to the district in a field follow the value of that field.
+// A procedure can send a request to whichever district a field of the case names. This file redirects such requests
+// when that field changes.
 
-// followPlaces replaces the open requests that went to the district in a field, if that field has another value by now.
-// A case whose desk acts for such an office moves on to the new one too.
+// followPlaces sends requests to the right office after the field that names the office's district has changed. For
+// example, a procedure may ask the district in which the land lies, and an officer may correct that district.
+//
+// followPlaces emits one entry that recalls the old requests and makes new requests, or no entry if nothing has
+// changed. The current step passes to the new office too, even if the case's own unit had been acting for the old
+// office.
 func (d *decider) followPlaces() error {
 	state := d.m.State(d.c.State)
 	steps := state.Request()
-	// Only a state with at has a request of steps. An office that a role names is not followed here.
+	// steps is the request that gives this state's work to another office, or nil if there is none. It is redirected
+	// only if it takes its district from a field (IsAtField), and that field now names a different office.
 	hasOtherOffice := steps != nil && steps.IsAtField && d.officeIn(state, nobodyChooses) != d.c.Assignee.Office
 	misdirected := d.misdirectedOpinions()
 	if !hasOtherOffice && len(misdirected) == 0 {
@@ -23,7 +29,7 @@ func (d *decider) followPlaces() error {
 	e.Event = journal.EventRequestAsk
 
 	err := d.redirect(e, hasOtherOffice, misdirected)
-	if isRefusal(err) { // the limit of a new request cannot be worked out, so the earlier ones stand
+	if isRefusal(err) { // a new request's time limit cannot be computed, so keep the old requests
 		d.drop()
 		return nil
 	}
@@ -33,10 +39,13 @@ func (d *decider) followPlaces() error {
 	return d.emit(e)
 }
 
-// redirect adds to the draft of followPlaces the new requests, and the notices for those that they replace.
+// redirect is called when a field that names another office's district has changed. It adds requests for the new
+// district to the draft entry e, and recalls the requests that they replace.
+//
+// The opinions parameter lists the opinions to ask for again. If hasOtherOffice is true, the work of the current step
+// passes to the new office too.
 func (d *decider) redirect(e *journal.Entry, hasOtherOffice bool, opinions []*procedure.Child) error {
-	// The steps of the current state pass to the new office. That is a handover, but no return, because nobody has sent
-	// the case back.
+	// Record a handover to the new office. It does not count as a return, because nobody sent the case back.
 	if hasOtherOffice {
 		state := d.m.State(d.c.State)
 		e.Assignee.Office = d.officeIn(state, nobodyChooses)
@@ -58,8 +67,9 @@ func (d *decider) redirect(e *journal.Entry, hasOtherOffice bool, opinions []*pr
 	return nil
 }
 
-// misdirectedOpinions returns the declarations of the open opinions whose field has changed since they were sent. A
-// decided case has none, because it asks for no more opinions.
+// misdirectedOpinions finds the open requests for opinions that went to the wrong district, and returns their
+// declarations. A request can take its district from a field of the case, and is misdirected if that field has since
+// changed. The result is nil once the case is finally decided (see isDecided), because no more opinions are needed.
 func (d *decider) misdirectedOpinions() (all []*procedure.Child) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]

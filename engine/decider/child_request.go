@@ -15,21 +15,25 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file has the built-in commands by which an officer manages the requests of a case.
+// This file has the built-in commands by which an officer makes, extends or recalls a request: a child case that asks
+// another office for an opinion or for other work. The assignee, or a head above the assignee, can do so without a
+// transition; see [journal.ManagesRequest].
 //
-// The holder, or a head above them, can make, extend and recall a request without a move; see [journal.ManagesRequest].
-//
-//   - A recall leaves the case without a current request of that name. A required request cannot be recalled.
-//   - An advisory request goes to any unit, with all documents and values. It is an opinion that the procedure does
-//     not require, and can stop the case but never carry it; see [facts.Outcomes].
-//   - An extension moves no timer of the case. A request that was late before it stays on record as late.
-//   - The open requests are suspended and resumed with their case. Each records that, or an extension, with effect from
-//     the time of the case's entry, however late the notice arrives. One that had suspended itself cannot resume before
-//     the case does. The case resumes every request that it has suspended, even one that has ended since.
-//   - An opinion may end in silence before such a notice reaches it. That silence counts as a recall, and so does one
-//     that reaches a suspended case. The office is asked again as soon as the case runs.
+//   - After a recall, the case has no current request of that name. A required request cannot be recalled.
+//   - An advisory request asks any unit for an opinion that the procedure does not declare, and carries all documents
+//     and values. An objection can block the case, but an agreement never counts towards approval; see
+//     [casefile.Facts.Outcomes].
+//   - Extending a request changes no timer of the parent. A request that was already late stays on record as late.
+//   - Open requests are suspended and resumed with their parent. In the request, a suspension, resumption or extension
+//     takes effect at the time of the parent's entry, however late the notice arrives. A request that had suspended
+//     itself cannot resume before the parent does. The parent resumes every request that it suspended, even a request
+//     that has ended since.
+//   - A request for an opinion may time out before such a notice reaches it. That timeout counts as a recall, and so
+//     does a timeout that reaches a suspended parent. The office is asked again as soon as the parent is running.
 
-// authoriseRequester admits the holder, and the heads of the holding unit and of the units above it.
+// authoriseRequester checks that the actor may make, extend or recall a request to another office. The assignee may do
+// so, and so may the head of the assigned unit or of a unit above it. It returns the officer on whose behalf the actor
+// acts, or "".
 func (d *env) authoriseRequester(now time.Time) (string, error) {
 	return d.requirePrincipal(now, d.mayManageRequests, textAssigneeOrHeadOnly)
 }
@@ -38,7 +42,9 @@ func (d *env) mayManageRequests(person string) bool {
 	return d.isAssignee(person) || d.mayAssign(person)
 }
 
-// beginRequestChange makes the draft record the command's change. It refuses a command that names no request.
+// beginRequestChange does the setup shared by the commands that make, extend or recall a request to another office. It
+// copies Command.Request into the draft entry e. The command must say which request it means. Only a command that makes
+// a new request may also name a unit.
 func (d *decider) beginRequestChange(e *journal.Entry) error {
 	e.Kind = journal.RequestChanged
 	e.Request = d.cmd.Request
@@ -53,7 +59,9 @@ func (d *decider) beginRequestChange(e *journal.Entry) error {
 	return nil
 }
 
-// askRequest completes and emits the draft that makes a request, and replaces the current one of the same name.
+// askRequest handles an officer's command to ask another office for an opinion or for other work, by completing and
+// emitting the draft entry e. Command.Request names either a request that the procedure declares, or any unit to ask
+// for advice. The new request replaces the current request of the same name.
 func (d *decider) askRequest(e *journal.Entry) error {
 	if err := d.beginRequestChange(e); err != nil {
 		return err
@@ -71,13 +79,15 @@ func (d *decider) askRequest(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// declaresRequest reports whether any state of a procedure opens a request with a name.
+// declaresRequest reports whether any state of m declares a request to another office (a child case) with the given
+// name.
 func declaresRequest(m *procedure.Machine, name string) bool {
 	return slices.ContainsFunc(m.States, func(state *procedure.State) bool { return state.Child(name) != nil })
 }
 
-// askableRequests returns the declared requests that an officer can make now: those of the current state, and the
-// opinions of every state. Steps and written procedures rely on what the case has done before their state.
+// askableRequests returns the procedure's requests to other offices that an officer can make by hand now, with one
+// element per name. An opinion can be asked for in any state. Other requests can be made only in the state that
+// declares them, because they rely on the work done before that state.
 func (d *env) askableRequests() (list []*procedure.Child) {
 	for _, state := range d.m.States {
 		for i := range state.Opens {
@@ -92,7 +102,8 @@ func (d *env) askableRequests() (list []*procedure.Child) {
 	return list
 }
 
-// askableRequest returns the one of askableRequests that has a name, or nil.
+// askableRequest returns the procedure's request to another office that has the given name, or nil if an officer cannot
+// make such a request now; see askableRequests.
 func (d *env) askableRequest(name string) *procedure.Child {
 	for _, declared := range d.askableRequests() {
 		if declared.Name == name {
@@ -102,10 +113,12 @@ func (d *env) askableRequest(name string) *procedure.Child {
 	return nil
 }
 
-// askDeclared adds to the draft a request that the procedure declares, whatever its condition says.
+// askDeclared handles an officer's command to send one of the procedure's own requests to another office. It adds the
+// named request to the draft entry e. Any condition on the request is ignored, because the officer has asked for it
+// explicitly. The command must not give a due date, because the procedure sets the time limit.
 func (d *decider) askDeclared(e *journal.Entry, name string) error {
 	declared := d.askableRequest(name)
-	if declared == nil { // the name is that of the steps or a written procedure of another state
+	if declared == nil { // another state declares the request, and it is not an opinion
 		return d.refuse(casefile.CodeNeeds, textAskedInOtherStep(name), casefile.RequestName)
 	}
 	if e.Request.Due != 0 {
@@ -128,8 +141,10 @@ func (d *decider) askDeclared(e *journal.Entry, name string) error {
 	return nil
 }
 
-// askForSteps adds to the draft a new request for the steps of the current state. It refuses if only the desk can act
-// for that office.
+// askForSteps handles an officer's command to send the current step to another office again, when the procedure gives
+// that step to the other office. It adds the new request to the draft entry e, and recalls any open request for the
+// step. It returns a refusal if no request can be sent, because the case is confidential or the office has no district
+// in the system.
 func (d *decider) askForSteps(e *journal.Entry, declared *procedure.Child, choice unitChoice) error {
 	state := d.m.State(d.c.State)
 	if err := d.requestSteps(e, state, choice); err != nil {
@@ -139,24 +154,27 @@ func (d *decider) askForSteps(e *journal.Entry, declared *procedure.Child, choic
 		return d.refuse(casefile.CodeNoSuchTransition, textDeskActsFor(d.officeTitle(declared)))
 	}
 
-	// The officer may have named a unit of another district, or the binding may have changed during the visit.
+	// The office may have changed: the officer may have named a unit of another district, or the role may have been
+	// bound to another unit since the case entered the state.
 	e.Assignee.Office = d.officeIn(state, choice)
 	e.Handover = d.newHandover(e.Assignee.Party(), false)
 	d.recallSteps(e)
 	return nil
 }
 
-// askAdvice adds to the draft an advisory request to the unit that it names.
+// askAdvice adds an advisory request to the draft entry. An advisory request asks for an opinion that the procedure
+// does not declare, from a unit that the officer chooses. draft.Request.Name gives that unit, as "unit" or
+// "district:unit".
 func (d *decider) askAdvice(draft *journal.Entry) error {
 	district, unit, isUnit := d.adviserOf(draft.Request.Name)
 	switch {
 	case !isUnit:
 		return d.refuse(casefile.CodeNeeds, textNoSuchRequest(draft.Request.Name), casefile.RequestName)
-	case d.m.Confidential: // the adviser would get every document and value
+	case d.m.Confidential: // the request would disclose every document and value
 		return d.refuse(casefile.CodeNotYours, textNoAdviceInConfidential)
-	case d.m.Advisory() == nil: // the case is itself a request
+	case d.m.Advisory() == nil: // the case is itself a request from another case
 		return d.refuse(casefile.CodeNotYours, textNoAdviceInRequest)
-	case draft.Request.Unit != "": // Name gives the adviser, so a second unit is refused rather than ignored
+	case draft.Request.Unit != "": // Name already gives the unit, so refuse a second unit rather than ignore it
 		return d.refuseUnit(casefile.UnitName)
 	}
 
@@ -164,7 +182,7 @@ func (d *decider) askAdvice(draft *journal.Entry) error {
 	if err != nil {
 		return err
 	}
-	// The officer gives a date, but a request counts a limit.
+	// The officer gives a date, but the child case needs a duration.
 	limit, err := d.limitEndingAt(due, draft.At, nil)
 	if err != nil {
 		return err
@@ -191,10 +209,15 @@ func (d *decider) askAdvice(draft *journal.Entry) error {
 	return nil
 }
 
-// leastTimeToAnswer keeps an officer from making an office late by giving it a date that it cannot meet.
+// leastTimeToAnswer is the minimum time that an office gets to answer an advisory request. It stops an officer from
+// making another office late by setting an impossible date.
 var leastTimeToAnswer = calendar.Limit{N: 5, Unit: calendar.WorkingDay}
 
-// adviceDue returns when the draft's advisory request is due. A date that is missing or too early is raised.
+// adviceDue returns when the answer to a request for advice is due. In such a request, an officer asks a unit of their
+// own choice for an opinion. The officer may give a due date in the draft entry. If that date is missing or too soon,
+// the unit gets leastTimeToAnswer (5 working days) instead.
+//
+// Before rules edition 6, a date was required and there was no minimum.
 func (d *decider) adviceDue(draft *journal.Entry) (time.Time, error) {
 	date := draft.Request.Due
 	if d.isBeforeEdition6() {
@@ -214,8 +237,11 @@ func (d *decider) adviceDue(draft *journal.Entry) (time.Time, error) {
 	return d.laterDue(date, draft.At)
 }
 
-// inheritedObjection returns the name under which the objection of a dissolved unit stands, if the given unit succeeds
-// that one, and otherwise "". The successor is asked under that name, or nobody could lift the objection.
+// inheritedObjection is called when an officer asks the given unit for advice. That unit may be the successor of a
+// dissolved unit whose objection is still unresolved. If so, inheritedObjection returns the name of the request in
+// which the objection was raised. Otherwise it returns "".
+//
+// The successor must be asked under that same name, because only an agreement under that name resolves the objection.
 func (d *env) inheritedObjection(district, unit string) string {
 	if district != d.c.District {
 		return ""
@@ -225,7 +251,7 @@ func (d *env) inheritedObjection(district, unit string) string {
 		child := &d.c.Children[i]
 		isDissolved := child.District == district && d.view.Unit(child.Unit) == nil
 		isSucceeded := isDissolved && slices.Contains(d.view.Successors(child.Unit), unit)
-		isOwnAnswer := child.AtDesk == "" // a desk only records the objection of another office
+		isOwnAnswer := child.AtDesk == "" // otherwise child.Unit only recorded another office's objection
 		if child.IsBinding && isOwnAnswer && isSucceeded && d.c.Objects(child) {
 			return child.Name
 		}
@@ -233,11 +259,13 @@ func (d *env) inheritedObjection(district, unit string) string {
 	return ""
 }
 
-// unitElsewhere matches "district:unit". It keeps free text out of the journal.
+// unitElsewhere matches a reference to another district's unit, "district:unit". The strict pattern keeps free text out
+// of the journal.
 var unitElsewhere = regexp.MustCompile(`^[a-z0-9_-]{1,64}:[a-z0-9_-]{1,64}$`)
 
-// adviserOf splits the name of a unit, which is "unit" or "district:unit". A unit of this district must exist. Whether
-// one of another district does is found when the request is delivered.
+// adviserOf parses name, the unit that an officer wants to ask for advice, which is "unit" or "district:unit". isUnit
+// is false if this district has no such unit. For another district's unit only the syntax is checked, and a unit that
+// does not exist is detected when the request is delivered.
 func (d *env) adviserOf(name string) (district, unit string, isUnit bool) {
 	district, unit, namesDistrict := strings.Cut(name, ":")
 	if !namesDistrict {
@@ -251,8 +279,9 @@ func (d *env) adviserOf(name string) (district, unit string, isUnit bool) {
 	return district, unit, unitElsewhere.MatchString(name)
 }
 
-// adviceName returns the name of the advisory request to a unit. It has the district if that is another one, or if the
-// procedure declares a request that is named like the unit.
+// adviceName returns the name under which the case records a request for advice to the given unit. For a unit of this
+// district, the name is just the unit's ID. The longer form "district:unit" is used for another district's unit, and
+// also if the procedure already has a request named like the ID.
 func (d *env) adviceName(district, unit string) string {
 	if district == d.c.District && !declaresRequest(d.m, unit) {
 		return unit
@@ -260,8 +289,9 @@ func (d *env) adviceName(district, unit string) string {
 	return district + ":" + unit
 }
 
-// laterDue returns when the date of a command is due. It refuses a date that is missing, that the calendar does not
-// cover, or that is not later than an instant.
+// laterDue converts the due date that an officer gave for a request to another office into an instant, using the
+// district's calendar. It returns a refusal if the date is missing or outside the calendar, or if the instant is not
+// after the given time.
 func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 	if date == 0 {
 		return time.Time{}, withProblem(d.refuse(casefile.CodeNeeds, textMissing(labelRequestDue), casefile.RequestDue), casefile.Missing)
@@ -280,7 +310,9 @@ func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 	return due, nil
 }
 
-// openRequest returns the current request that the draft names. It refuses if there is none, or if it has ended.
+// openRequest returns the request to another office that a command wants to extend or recall. The draft entry gives its
+// name in e.Request.Name. openRequest returns a refusal if the case is not waiting for an answer to a request of that
+// name.
 func (d *env) openRequest(e *journal.Entry) (*casefile.Child, error) {
 	name := e.Request.Name
 	if district, unit, isUnit := d.adviserOf(name); isUnit && !declaresRequest(d.m, name) {
@@ -294,7 +326,8 @@ func (d *env) openRequest(e *journal.Entry) (*casefile.Child, error) {
 	return child, nil
 }
 
-// extendRequest completes and emits the draft that gives an open request a later due date.
+// extendRequest handles an officer's command to give another office more time to answer an open request. It completes
+// and emits the draft entry e, which notifies the office's child case of the new due date.
 func (d *decider) extendRequest(e *journal.Entry) error {
 	if err := d.beginRequestChange(e); err != nil {
 		return err
@@ -307,7 +340,8 @@ func (d *decider) extendRequest(e *journal.Entry) error {
 		return d.refuse(casefile.CodeTimer, textHasOwnLimits, casefile.RequestName)
 	}
 
-	// The new date must be later than the old one, and must not have passed, as it could if the request is overdue.
+	// The new date must be after the old date. It must also be in the future, which does not follow if the request is
+	// overdue.
 	due, err := d.laterDue(e.Request.Due, calendar.Later(child.Due, e.At))
 	if err != nil {
 		return err
@@ -318,10 +352,13 @@ func (d *decider) extendRequest(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// isExtensible reports whether the case sets the due date of a child. A written procedure has limits of its own.
+// isExtensible reports whether this case sets the due date of its child case ch, and so may extend it. That is true of
+// a request for an opinion or for some of this case's steps. It is false of a child that runs a procedure of its own,
+// with its own time limits.
 func (d *env) isExtensible(ch *casefile.Child) bool { return declaration(d.m, ch).IsRequest() }
 
-// recallRequest completes and emits the draft that recalls an open request.
+// recallRequest handles an officer's command to cancel an open request to another office. It completes and emits the
+// draft entry e, which notifies the office's child case that its answer is no longer needed.
 func (d *decider) recallRequest(e *journal.Entry) error {
 	if err := d.beginRequestChange(e); err != nil {
 		return err
@@ -342,9 +379,12 @@ func (d *decider) recallRequest(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// checkRecall refuses to let an officer recall an open request that the case cannot do without.
+// checkRecall returns a refusal if officer may not cancel child, an open request to another office. Only a head may
+// recall a step that the other office is doing. Nobody may recall an opinion or other child case that the procedure
+// requires.
 func (d *decider) checkRecall(child *casefile.Child, officer string) error {
-	// The steps fall to the desk, which could otherwise take any office's work into its own hands.
+	// After a recall, this case's own unit does the step. Require a head, because otherwise the unit could take over
+	// any office's work at will.
 	if child.IsSteps {
 		if !d.mayAssign(officer) {
 			return withArg(d.refuse(casefile.CodeNotYours, textHeadRecallsSteps), "by", ByHead)
@@ -358,7 +398,9 @@ func (d *decider) checkRecall(child *casefile.Child, officer string) error {
 	return nil
 }
 
-// isIndispensable reports whether a child is a required opinion, or a written procedure whose condition still holds.
+// isIndispensable reports whether the procedure requires an answer from the child case, so that an officer cannot
+// cancel the request. For a request for an opinion (IsRequest), [casefile.Case.Requires] decides. A child that runs a
+// procedure of its own is required as long as the condition for opening it still holds.
 func (d *decider) isIndispensable(child *casefile.Child) bool {
 	declared := declaration(d.m, child)
 	if declared.IsRequest() {
@@ -366,14 +408,17 @@ func (d *decider) isIndispensable(child *casefile.Child) bool {
 	}
 
 	isTrue, err := d.evalGuard(declared.When)
-	if err != nil { // such a condition does not show that the child may be left out
+	if err != nil { // the condition cannot be evaluated, so assume that the child is required
 		return true
 	}
 	return isTrue
 }
 
-// requestObstacle refuses a migration to a version that could not take the answer of an open request, or that would
-// take an advisory opinion for one of its own.
+// requestObstacle checks whether the case's requests to other offices allow it to migrate to the given version of its
+// procedure. It returns a description of the obstacle, or a zero Text if there is none.
+//
+// The new version must accept every possible answer to each open request. An officer may also have asked for advice
+// that the procedure does not declare. The new version must not declare a request under that same name.
 func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
@@ -391,16 +436,20 @@ func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// takesAnswers reports whether a declaration asks for the same kind of child as its earlier form, and has every move
-// with which that child can answer.
+// takesAnswers reports whether an open child case can still answer after its parent migrates to another version of the
+// procedure. The first parameter is the child's declaration in the new version, and the second is its declaration in
+// the old version. Both must declare the same kind of child, and the new declaration must allow every answer that the
+// old declaration allowed.
 func takesAnswers(is, was *procedure.Child) bool {
 	isLost := func(answer string) bool { return !slices.Contains(is.Answers, answer) }
-	// The procedure of a run of steps is named after its state, which the migration may rename.
+	// Do not compare the procedure names of requests for steps. Those names come from a state, which the migration may
+	// rename.
 	isSameKind := is.IsSteps() == was.IsSteps() && (was.IsSteps() || is.Procedure == was.Procedure)
 	return isSameKind && !slices.ContainsFunc(was.Answers, isLost)
 }
 
-// officeTitle returns the title of the office to which a declared request goes, or else the request's name.
+// officeTitle returns the display title of the office that receives the given request. If the procedure names no
+// office, it returns the request's name.
 func (d *env) officeTitle(declared *procedure.Child) i18n.Text {
 	if declared.At == "" {
 		return i18n.Verbatim(declared.Name)
@@ -408,7 +457,9 @@ func (d *env) officeTitle(declared *procedure.Child) i18n.Text {
 	return d.m.OfficeTitle(declared.At)
 }
 
-// requestTitle is officeTitle for a request that was made. An advisory one has the title of its unit.
+// requestTitle returns the display title of the office to which the child case ch was sent. If an officer chose a unit
+// to ask for advice, the result is that unit's title. If the title is not known here, as for another district's unit,
+// the result is the request's name.
 func (d *env) requestTitle(ch *casefile.Child) i18n.Text {
 	switch {
 	case !ch.IsAdvisory():
@@ -416,7 +467,7 @@ func (d *env) requestTitle(ch *casefile.Child) i18n.Text {
 	case ch.District == d.c.District && ch.AtDesk == "":
 		return d.unitTitle(ch.Unit)
 	}
-	return i18n.Verbatim(ch.Name) // the titles of another district's units are not in this register
+	return i18n.Verbatim(ch.Name) // this district's configuration log has no titles for another district's units
 }
 
 var (

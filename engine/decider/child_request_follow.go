@@ -11,13 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// An open request is suspended, resumed and extended by its case. The case's entry has a notice for it, which is
-// delivered later, and perhaps more than once. The request records the change with effect from the time of that entry.
+// This file keeps the timers of a request (a child case that asks another office for work) in step with its parent.
+// When the parent is suspended or resumed, or extends the request, the parent's entry carries a notice for the request.
+// The notice is delivered later, and perhaps more than once. The request records the change with effect from the time
+// of the parent's entry.
 //
-// Meanwhile its limit may run out. So the case counts the changes that it has sent, the request counts those that it
-// has followed, and its silence reports that number. If it is too low, the two have crossed.
+// The request may time out while a notice is still on its way. To detect this race, the parent counts the changes that
+// it has sent, and a request that times out reports how many changes it had received. If the request's count is lower,
+// the timeout has "crossed" a notice and does not count as an answer; see isCrossed.
 
-// suspendRequests adds to the draft of a suspension a notice for each open request.
+// suspendRequests adds a notice to e, the draft entry that suspends the case, for each child case whose answer is still
+// awaited. Each child is suspended too when its notice is delivered.
 func (d *env) suspendRequests(e *journal.Entry) {
 	for i := range d.c.Children {
 		if child := &d.c.Children[i]; d.c.IsOpenRequest(child) {
@@ -26,8 +30,11 @@ func (d *env) suspendRequests(e *journal.Entry) {
 	}
 }
 
-// resumeRequests adds a notice to a draft that ends the case's suspension, for each request that is open or was sent
-// that suspension. One that has ended may yet be reopened, and only then receive the suspension.
+// resumeRequests tells the case's children to resume, by adding notices to e, the draft entry that ends the case's
+// suspension. A notice goes to each child whose answer is still awaited, and to each child that was told to suspend.
+//
+// A child that was told to suspend gets the notice even if it has ended since. It could be reopened before the notice
+// to suspend reaches it, and would otherwise stay suspended.
 func (d *decider) resumeRequests(e *journal.Entry) (err error) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
@@ -48,7 +55,9 @@ func (d *decider) resumeRequests(e *journal.Entry) (err error) {
 	return nil
 }
 
-// dueAfterPause returns when a request is due after one more pause, as far as the case's own calendar tells.
+// dueAfterPause returns when a child case's answer is due once the given pause is added to the child's earlier pauses,
+// or zero if the child has no due date. The result is only an estimate, because it uses the parent's calendar and the
+// child's district may have another.
 func (d *decider) dueAfterPause(child *casefile.Child, pause calendar.Pause) (due time.Time, err error) {
 	if child.Due.IsZero() {
 		return time.Time{}, nil
@@ -64,9 +73,13 @@ func (d *decider) dueAfterPause(child *casefile.Child, pause calendar.Pause) (du
 	return d.counter().LimitDue(limit, child.RequestedAt, child.PausesWith(pause))
 }
 
-// isCrossed reports whether an opinion ended in a silence that does not count: it had not followed every change that
-// the case has sent it, or the case has been suspended at any time since. The count alone would miss a request whose
-// reopening was still on its way, because the case sends nothing to one that it takes to have ended.
+// isCrossed reports whether a parent case must disregard the timeout of a child case that asks another office for its
+// opinion. The parent sends the child a notice of every suspension, resumption and extension. A timeout that crossed
+// with such a notice is unfair to the office. The result is false if end is not a timeout.
+//
+// The result is true if the child timed out before it had received all the notices. It is also true if the parent has
+// been suspended at any time since the timeout. That test is needed because a child may have been reopened while the
+// parent believed it had ended, and so sent it no notice.
 func (d *env) isCrossed(child *casefile.Child, end *ChildEnd) bool {
 	if !end.IsSilent || !declaration(d.m, child).IsOpinion() {
 		return false
@@ -74,7 +87,9 @@ func (d *env) isCrossed(child *casefile.Child, end *ChildEnd) bool {
 	return end.Followed < child.Changes || d.c.Suspended() || end.At.Before(child.SuspendedUntil)
 }
 
-// followParent records a change that the parent has made to the time of this request.
+// followParent handles the notice, in d.cmd, that this case's parent has been suspended or resumed, or has extended
+// this case's due date. It ignores a repeated or outdated notice, and returns [ErrNotRelated] if the case has no
+// parent.
 func (d *decider) followParent(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, d.cmd.Event)
@@ -84,14 +99,15 @@ func (d *decider) followParent(now time.Time) error {
 	if d.cmd.Event == journal.EventParentExtended {
 		lastArrived = d.c.Fold.Followed.Extension
 	}
-	// The delivery may be repeated, or a later one of its kind may have overtaken it.
+	// Ignore a notice that was recorded already, or that a later notice of its kind has overtaken.
 	if d.cmd.Sender.Seq <= lastArrived {
 		return nil
 	}
 	return d.followChange(d.cmd, now)
 }
 
-// followMissedExtension gives a request that has just been reopened any extension that had found it ended.
+// followMissedExtension is called after a child case is reopened. If the parent extended the child's due date and the
+// notice arrived while the child was ended, followMissedExtension applies that extension now.
 func (d *decider) followMissedExtension(now time.Time) error {
 	followed := d.c.Fold.Followed
 	if followed.MissedDue == 0 {
@@ -104,10 +120,13 @@ func (d *decider) followMissedExtension(now time.Time) error {
 	return d.followChange(&missed, now)
 }
 
-// followChange emits the entry that records a delivery of the parent's change.
+// followChange records in a child case that its parent has been suspended or resumed, or has extended the child's due
+// date. The change parameter is the parent's notice. The new entry pauses, resumes or extends the child's timers
+// accordingly, and is written even if no timer changes.
 func (d *decider) followChange(change *Command, now time.Time) error {
-	// The entry keeps this kind for an extension, and for a delivery that pauses or resumes no timer. That must still
-	// outdate older ones, and may begin or end a prolonged suspension; see IsSuspensionProlonged.
+	// The kind stays RequestChanged unless the notice pauses or resumes the timers. Even a notice that changes no timer
+	// is recorded, so that older notices are ignored afterwards, and because it may decide whether the case can end a
+	// suspension of its own; see [casefile.Case.IsSuspensionProlonged].
 	e := d.draft(now, journal.RequestChanged)
 	e.Event = change.Event
 	e.Actor = journal.Parent
@@ -115,15 +134,15 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 	if e.Event == journal.EventParentExtended {
 		e.Request.Due = change.Request.Due
 	}
-	// A late delivery takes effect when the parent made the change, as far as the request's timers allow. Effective
-	// stays zero if that is the time of the entry.
+	// Backdate the entry to when the parent made the change, as far as this case's timers allow. A zero Effective means
+	// the time of the entry.
 	if from := calendar.Later(change.SentAt, d.c.EarliestEffect(e.Event)); from.Before(now) {
 		e.Effective = from
 	}
 	d.setFacts(nil, "", e.At)
 
 	switch {
-	case d.c.Ended(): // no timer runs, but the record keeps a repeated delivery from acting after a reopening
+	case d.c.Ended(): // no timer runs, but record the notice so that a repeat has no effect after a reopening
 		return d.emit(e)
 	case e.Event == journal.EventParentExtended:
 		return d.followExtension(e)
@@ -133,12 +152,13 @@ func (d *decider) followChange(change *Command, now time.Time) error {
 		e.Kind = journal.Resumed
 		return d.resume(e)
 	}
-	// A suspension has found the request suspended already, or a resumption has found no suspension by the parent to
-	// end.
+	// No timer changes: the case was already suspended, or there is no suspension by the parent to end.
 	return d.emit(e)
 }
 
-// followSuspension completes and emits the draft that suspends a request with its case.
+// followSuspension suspends a child case because its parent was suspended. It completes and emits the draft entry e,
+// which pauses the child's timers from the time at which e takes effect. Deadlines recorded as missed after that time
+// are retracted.
 func (d *decider) followSuspension(e *journal.Entry) error {
 	from := e.EffectiveAt()
 	e.Kind = journal.Suspended
@@ -151,11 +171,12 @@ func (d *decider) followSuspension(e *journal.Entry) error {
 	if err := d.emit(e); err != nil {
 		return err
 	}
-	return d.retractAfter(from) // nothing would have run out if the notice had arrived at once
+	return d.retractAfter(from) // these deadlines would not have passed if the notice had arrived at once
 }
 
-// followExtension completes and emits the draft that moves the due date of a request. A step with a due date gains as
-// much working time as the request does. A date that is not later by this district's calendar changes no timer.
+// followExtension extends a child case to the date that its parent has granted (draft.Request.Due), and emits draft. If
+// the current step has a due date, the step gains as much working time as the case. If the new date is not later than
+// the old date in this district's calendar, draft is emitted without any change to the timers.
 func (d *decider) followExtension(draft *journal.Entry) error {
 	from := draft.EffectiveAt()
 	due, err := sla.Counter{Calendar: d.cal}.DateDue(draft.Request.Due, calendar.Ending{})
@@ -164,15 +185,15 @@ func (d *decider) followExtension(draft *journal.Entry) error {
 	}
 
 	timer := d.c.ResultTimer()
-	if timer == nil { // no active timer sets the request's due date, as when it declares none and waits for somebody
+	if timer == nil { // no active timer gives the case a due date, as when it has no case timer and is waiting
 		return d.emit(draft)
 	}
 	oldDue, err := d.counter().UnpausedDue(timer)
 	if err != nil {
 		return err
 	}
-	// Without a limit, or beyond the calendar, oldDue is zero and there is no date to move. due is zero beyond the
-	// calendar too, and then counts as not later.
+	// oldDue is zero if the timer has no limit or ends beyond the calendar, and then there is nothing to extend. The
+	// new date is zero too if it lies beyond the calendar, and is then ignored.
 	if oldDue.IsZero() || !due.After(oldDue) {
 		return d.emit(draft)
 	}
@@ -184,7 +205,7 @@ func (d *decider) followExtension(draft *journal.Entry) error {
 	if err := d.moveDue(draft, timer.Name, due); err != nil {
 		return err
 	}
-	// In a request without a declared timer, the step's timer is the one that has just been moved.
+	// If the case has no case timer, timer is the step timer, which has just been extended.
 	if !stepDue.IsZero() && timer.Name != sla.StepTimer {
 		if err := d.moveDue(draft, sla.StepTimer, stepDue); err != nil {
 			return err
@@ -194,11 +215,14 @@ func (d *decider) followExtension(draft *journal.Entry) error {
 	if err := d.emit(draft); err != nil {
 		return err
 	}
-	// A deadline that passed while the extension was on its way is lifted. Lateness from before the extension stays.
+	// Retract deadlines that passed while the notice was on its way. Lateness from before the extension stays on
+	// record.
 	return d.retractAfter(from)
 }
 
-// stepDueAfter returns when the current step is due once the due date of the request has moved, or zero if it stays.
+// stepDueAfter returns the new due date of the current step when the case's due date is extended from oldDue to newDue.
+// The step gains the same working time: if the case gains 16 working hours, so does the step. A step that was due at
+// oldDue becomes due at newDue. The zero time means that the step's due date does not change.
 func (d *decider) stepDueAfter(oldDue, newDue time.Time) (time.Time, error) {
 	stepDue, err := d.counter().UnpausedDue(&d.c.StepTimer)
 	if err != nil {
@@ -215,10 +239,12 @@ func (d *decider) stepDueAfter(oldDue, newDue time.Time) (time.Time, error) {
 	return d.counter().LimitDue(sla.Limit{Limit: gained}, stepDue, nil)
 }
 
-// moveDue adds to the draft the change that gives a timer the limit with which it is due at an instant.
+// moveDue extends the named timer to a new due date, by adding a timer change to the draft entry e. The timer gets a
+// new limit that ends on that date; see limitEndingAt.
 func (d *decider) moveDue(e *journal.Entry, name string, due time.Time) error {
 	timer := d.draftTimer(e, name)
-	// A pause that has not ended has no length yet, so it is left out. It postpones the due date when it ends.
+	// Leave out a pause that is still in progress, because its length is unknown. It postpones the due date when it
+	// ends.
 	ended := timer.Pauses
 	if timer.Paused() {
 		ended = ended[:len(ended)-1]
@@ -232,14 +258,16 @@ func (d *decider) moveDue(e *journal.Entry, name string, due time.Time) error {
 		return err
 	}
 
-	// The new limit may have another unit, so it replaces the base instead of adding to it.
+	// BaseLimit is the limit without extensions. The new limit may be in a different unit from the old one, so it
+	// replaces BaseLimit instead of being added to it. Added records the working time that the timer gains.
 	added := calendar.Limit{N: d.counter().WorkingMinutes(oldDue, due), Unit: calendar.WorkingMinute}
 	change := sla.Change{Kind: sla.Follow, Added: added, BaseLimit: limit, FirstLimit: d.firstLimit(timer)}
 	timer.Limit = limit
 	return d.addExtension(e, timer, change)
 }
 
-// followCommand rebuilds the delivery behind an entry that [journal.Entry.IsFromParent].
+// followCommand is the part of [CommandOf] for an entry in which a child case recorded that its parent was suspended or
+// resumed, or extended the child's due date. It rebuilds the command that delivered that notice.
 func followCommand(e *journal.Entry) *Command {
 	return &Command{
 		Event:   string(e.Change()),
@@ -250,15 +278,19 @@ func followCommand(e *journal.Entry) *Command {
 	}
 }
 
-// limitEndingAt returns a limit that is due at an instant, or near it, if it is counted from start, with pauses that
-// have all ended. It is in working days if some number of them ends exactly then, and otherwise in working minutes,
-// rounded down but at least one.
+// limitEndingAt converts a due date into a time limit: it returns the limit that, counted from start and not during
+// pauses, ends at due. All pauses must have ended.
+//
+// The limit is in working days if a whole number of them ends exactly at due. Otherwise it is in working minutes,
+// rounded down but at least 1. For example, with a five-day week, Monday to closing time on the next Monday is 5
+// working days, while 09:00 to 11:00 on one working morning is 120 working minutes.
 func (d *decider) limitEndingAt(due, start time.Time, pauses []calendar.Pause) (sla.Limit, error) {
 	inDays := func(n int) sla.Limit {
 		return sla.Limit{Limit: calendar.Limit{N: int64(max(n, 1)), Unit: calendar.WorkingDay}}
 	}
 
-	// There are no more working days than days. A count that fails or leaves the calendar is taken to be too long.
+	// The number of calendar days is an upper bound for the search. A count that fails or goes beyond the calendar is
+	// treated as too long.
 	calendarDays := int(d.cal.DateOf(due) - d.cal.DateOf(start))
 	days := sort.Search(max(calendarDays, 0), func(n int) bool {
 		end, _ := d.counter().LimitDue(inDays(n), start, pauses)
@@ -272,7 +304,7 @@ func (d *decider) limitEndingAt(due, start time.Time, pauses []calendar.Pause) (
 		return inDays(days), nil
 	}
 
-	// No number of days ends at that instant, so take the working time until then, less what was paused of it.
+	// No whole number of days ends at due, so use the working time until due, minus the pauses.
 	allowed := d.cal.Between(start, calendar.Later(start, due))
 	for _, pause := range pauses {
 		allowed -= d.cal.Between(calendar.Earliest(pause.From, due), calendar.Earliest(pause.To, due))

@@ -14,8 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// requestOptions returns the commands by which the actor of cmd can manage requests now. One is listed only if it has
-// a request to choose.
+// requestOptions returns the actions that cmd.Actor can take now on the requests of case c (child cases that ask other
+// offices for work): send a request, extend its due date, or recall it. An action is listed only if there is at least
+// one office or request to choose for it.
 func requestOptions(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
 ) (list []Option) {
@@ -23,7 +24,7 @@ func requestOptions(
 		return nil
 	}
 
-	// Guards decide which requests may be recalled, and only a decider has the facts for them.
+	// Use a decider rather than an env, because guards must be evaluated to tell which requests may be recalled.
 	d := decider{env: env{m: m, org: org, c: c, cmd: &Command{Actor: cmd.Actor, For: cmd.For}}}
 	d.setView(now)
 	d.setFacts(nil, "", now)
@@ -44,8 +45,11 @@ func requestOptions(
 	return list
 }
 
-// askRequestForm puts at the top of the form the choice of the office, and then what that choice needs: the date of an
-// advisory request, or the unit of a declared one. It passes refused on.
+// askRequestForm builds o, the form for sending a request to another office. It adds a field at the top that selects
+// the office. A request that the procedure declares may also need a choice of unit, and an ad hoc ("advisory") request
+// for an opinion takes a due date.
+//
+// The refused parameter says why the actor may not use the form, or is nil, and is returned unchanged.
 func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 	choices := d.declaredChoices()
 	declaresAny := len(choices) > 0
@@ -57,8 +61,8 @@ func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 			fields = append(fields, d.unitField(casefile.UnitName, labelUnit, unitField, units, d.cmd.Request.Unit))
 		}
 	} else if d.m.Advisory() != nil {
-		// No declared request is chosen, so the date of an advisory one is asked for. A declared one takes none, so
-		// while the officer may still choose one, it is not known whether a date may be given.
+		// No declared request is selected, so offer the due date of an advisory request. A declared request takes no
+		// date, so the field is conditional while the officer may still select such a request.
 		due := d.requestDueField(now)
 		due.Need = Optional
 		if named == "" && declaresAny {
@@ -71,10 +75,18 @@ func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 	return refused
 }
 
-// declaredChoices returns the declared requests that can be made now.
+// declaredChoices returns a form choice for each request to another office that the procedure declares and that an
+// officer can send now.
+//
+// Some requests ask the office to carry out steps of the procedure. Such a request is left out if it has nowhere to go.
+// It is also left out if the case is confidential, because it would disclose all the case's values and documents.
 func (d *env) declaredChoices() (choices []Choice) {
 	for _, declared := range d.askableRequests() {
-		hasDistrict := len(d.unitsToAsk(declared)) > 0 // by today's binding, which may have changed during the visit
+		// hasDistrict means that the request has somewhere to go. Look up the units now, because the district may have
+		// changed them since the step began. If a field of the case names the district (IsAtField), use the district
+		// that the assignee records. A step for which no request can be sent is left to this district's officers
+		// (onlyDeskCanAct).
+		hasDistrict := len(d.unitsToAsk(declared)) > 0
 		if declared.IsAtField {
 			hasDistrict = d.c.Assignee.Office.District != ""
 		}
@@ -87,9 +99,12 @@ func (d *env) declaredChoices() (choices []Choice) {
 	return choices
 }
 
-// adviserChoices returns the units that an advisory request may go to, as far as this district's register knows them:
-// its own that handle cases, except the holder's, and those of other districts to which it has bound a role of the
-// procedure. A chosen office elsewhere whose objection stands is among them, however the roles are bound by now.
+// adviserChoices returns a form choice for each unit that an officer can ask for an ad hoc ("advisory") opinion, one
+// that the procedure does not declare. The choices are:
+//
+//   - the units of this district that have officers who handle cases, except the assignee's unit;
+//   - the units of other districts to which this district has bound a role of the procedure;
+//   - any unit of another district whose objection to an earlier ad hoc request still stands.
 func (d *env) adviserChoices() (choices []Choice) {
 	if d.m.Advisory() == nil { // the case is confidential, or is itself a request
 		return nil
@@ -104,7 +119,8 @@ func (d *env) adviserChoices() (choices []Choice) {
 	}
 	for _, role := range d.m.Roles {
 		for _, unit := range d.view.BoundUnits(d.m.Name, role.Name) {
-			// Several roles may be bound to one unit. A unit of this district has no colon, and was dealt with above.
+			// Units of other districts are written "district:unit"; the others were handled above. Several roles may be
+			// bound to one unit, so skip duplicates.
 			isListed := slices.ContainsFunc(choices, func(choice Choice) bool { return choice.Value == unit })
 			if isElsewhere := strings.Contains(unit, ":"); isElsewhere && !isListed {
 				choices = append(choices, Choice{Value: unit, Title: textAdvice(role.Title)})
@@ -121,9 +137,12 @@ func (d *env) adviserChoices() (choices []Choice) {
 	return choices
 }
 
-// extendRequestForm puts the choice of the request and its new date at the top of the form. It passes refused on.
+// extendRequestForm builds o, the form for giving another office more time to answer. It adds two fields at the top:
+// which request to extend, and the new due date. The refused parameter says why the actor may not use the form, or is
+// nil, and is returned unchanged.
 func (d *env) extendRequestForm(o *Option, refused error, now time.Time) error {
-	// Until a request is chosen, the date is bounded by the one that is due first.
+	// The new date must be later than the request's current due date. Until the officer has selected a request, use the
+	// due date of the request that is due soonest.
 	choices := d.extensibleChoices()
 	var oldDue time.Time
 	for _, choice := range choices {
@@ -137,22 +156,26 @@ func (d *env) extendRequestForm(o *Option, refused error, now time.Time) error {
 	return refused
 }
 
-// recallRequestForm puts the choice of the request at the top of the form. It passes refused on.
+// recallRequestForm builds o, the form for withdrawing a request to another office. It adds a field at the top that
+// selects the request. The refused parameter says why the actor may not use the form, or is nil, and is returned
+// unchanged.
 func (d *decider) recallRequestForm(o *Option, refused error, now time.Time) error {
 	d.setFacts(nil, "", now)
 	o.Fields = slices.Insert(o.Fields, 0, d.requestField(labelRequest, d.recallableChoices(o.For)))
 	return refused
 }
 
-// extensibleChoices returns the open requests that can be extended.
+// extensibleChoices returns a form choice for each unanswered request whose due date this case can extend.
 func (d *env) extensibleChoices() []Choice { return d.openRequestChoices(d.isExtensible) }
 
-// recallableChoices returns the open requests that the actor may recall. whom is as in Entry.For.
+// recallableChoices returns a form choice for each unanswered request that the actor may withdraw. whom is the officer
+// on whose behalf the actor acts, or "" if the actor acts for themselves.
 func (d *decider) recallableChoices(whom string) []Choice {
 	return d.openRequestChoices(func(ch *casefile.Child) bool { return d.checkRecall(ch, cmp.Or(whom, d.cmd.Actor)) == nil })
 }
 
-// openRequestChoices returns the open requests that pass a test, in the order in which they were made.
+// openRequestChoices returns a form choice for each child case whose answer is still awaited, in the order of request.
+// The function argument is a filter: a child is listed only if it returns true.
 func (d *env) openRequestChoices(passes func(*casefile.Child) bool) (choices []Choice) {
 	for i := range d.c.Children {
 		if child := &d.c.Children[i]; d.c.IsOpenRequest(child) && passes(child) {
@@ -162,7 +185,8 @@ func (d *env) openRequestChoices(passes func(*casefile.Child) bool) (choices []C
 	return choices
 }
 
-// requestField returns the required choice of RequestChange.Name.
+// requestField returns the required form field in which an officer selects the request to send, extend or recall. Its
+// value goes into Command.Request.Name.
 func (d *env) requestField(title i18n.Text, choices []Choice) Field {
 	return Field{
 		Name: casefile.RequestName, Title: title, kind: valueField, Type: procedure.String, Need: Required,
@@ -170,9 +194,11 @@ func (d *env) requestField(title i18n.Text, choices []Choice) Field {
 	}
 }
 
-// requestDueField returns the required field of RequestChange.Due, for a date that must be due after an instant.
+// requestDueField returns the required form field for the date by which another office must answer a request
+// (Command.Request.Due). A request is due at closing time, and that must be later than the given time. For example, if
+// the given time is Monday noon, the earliest date is Monday; if it is Monday night, the earliest is Tuesday.
 func (d *env) requestDueField(after time.Time) Field {
-	// A date that the calendar does not cover has no close. It is refused only when it is given.
+	// Ignore the error for a date outside the calendar. Such a date is refused when it is submitted.
 	first := d.cal.DateOf(after)
 	if closes, _ := d.cal.CloseOf(first.Civil()); !closes.After(after) {
 		first++

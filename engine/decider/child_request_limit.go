@@ -9,18 +9,23 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// The limit of a request may depend on values that only the asking case has. So that case resolves the limit, and the
-// request counts it by its own calendar, in place of the one that its derived procedure declares.
+// The time limit of a request (a child case that asks another office for work) may depend on values that only the
+// parent has. The parent therefore works out the limit and sends it with the request. The request counts that limit in
+// its own calendar, in place of the limit that its own procedure declares.
 
-// resolveLimit gives a request that the draft makes its Limit and Due.
+// resolveLimit works out how long another office has to answer req, a child case that the draft entry is about to
+// request. It selects one of the limits that the procedure declares, and sets req.Limit and req.Due.
+//
+// The request may be for a step that the case has visited before. If the step's time carries over between visits, the
+// office gets only what is left, and req.Balance is set too.
 func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, req *journal.ChildRequest) error {
 	_, limit, err := d.chooseLimit(&declared.Within)
 	if err != nil {
 		return err
 	}
 
-	start := draft.At    // the request is opened at this time, even if the draft takes effect earlier
-	if limit.IsShare() { // a share is a part of this case's total time, so it becomes working minutes here
+	start := draft.At    // the child is opened at this time, even if draft is backdated
+	if limit.IsShare() { // a fraction of this case's total time, so convert it to working minutes here
 		limit = d.allowedOf(limit, d.draftTimer(draft, d.m.TotalName()), start)
 	}
 	if step := d.draftTimer(draft, sla.StepTimer); declared.IsSteps() && !step.Balance.IsZero() {
@@ -33,14 +38,14 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 		return err
 	}
 
-	// The request may not have the field, so a limit that lasts until a field's date becomes an amount of time. A date
-	// that is not set or lies beyond the calendar cannot be converted, and Due then stays zero.
+	// The limit runs until the date in a field, which the child may not have, so convert it to a duration. A date that
+	// is not set or is beyond the calendar cannot be converted, and Due then stays zero.
 	if limit.Until != "" && !due.IsZero() {
 		limit, err = d.limitUpTo(start, due)
 		if err != nil {
 			return err
 		}
-		// The amount need not end at the date; see limitUpTo.
+		// Recompute due, because the duration may not end exactly at the date; see limitUpTo.
 		due, err = d.counter().LimitDue(limit, start, nil)
 		if err != nil {
 			return err
@@ -52,8 +57,9 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 	return nil
 }
 
-// limitUpTo returns the limit that runs from start to due. If no working time is left it gives one working day, or the
-// office's silence would count before it could answer.
+// limitUpTo returns the time limit for a request to another office that is sent at start and must be answered by due.
+// If less than a working minute is left, it returns one working day, because otherwise the request would time out
+// before the office could answer.
 func (d *decider) limitUpTo(start, due time.Time) (sla.Limit, error) {
 	if d.cal.Between(start, calendar.Later(start, due)) < time.Minute {
 		return sla.Limit{Limit: calendar.Limit{N: 1, Unit: calendar.WorkingDay}}, nil

@@ -9,22 +9,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file lets a case's opinions follow its facts.
+// This file makes sure that a case asks for every opinion that it needs, even if its values change after the state that
+// normally asks. An opinion is a child case in which another office agrees or objects.
 //
-// An opinion is required if the case has entered a state that opens it, and its condition is true now or its objection
-// stands; see [casefile.Case.Requires].
+// An opinion is required if the case has entered a state that opens it, and either its condition is true now or the
+// office's objection stands; see [casefile.Case.Requires].
 //
-//   - After any entry, the engine asks for the required opinions that have no current request, or only a recalled
-//     one. It writes a Stayed entry with [journal.EventRequestAsk].
-//   - Once the case could reach its result without waiting for such an opinion, a Moved entry with the same event takes
-//     it to the last state in which it waited for requests, or else to the wait that it has bypassed. That is no
-//     return. A wait for the applicant's documents ends first, unless the move that ends it could give the result.
-//   - A move that gives the case its result is refused with [casefile.CodeRequired] if it leaves a required opinion unasked.
-//   - Nothing is asked after the result or the refusal, unless the case is on its way to another result.
+//   - After any entry, the engine asks for each required opinion that has no current request, or only a recalled
+//     request. It writes a Stayed entry with [journal.EventRequestAsk].
+//   - If the case could then reach its result without waiting for that opinion, a Moved entry with the same event takes
+//     the case back to the last state in which it waited for requests, or else to a waiting state that it bypassed.
+//     This does not count as a return. A wait for the applicant's documents is allowed to end first, unless the
+//     transition that ends the wait could give the result.
+//   - A transition that gives the result is refused with [casefile.CodeRequired] if a required opinion has not been
+//     asked for.
+//   - Nothing is asked after the result or a refusal has been issued, unless the case is on its way to another result.
 
-// missingOpinions returns the opinions that the facts require and that have no request, or only a recalled one, and
-// those whose silence was crossed. It leaves out those that the state entering opens, which asks for them itself.
-// entering may be nil.
+// missingOpinions returns the opinions of other offices that the case still has to ask for. An opinion is missing if
+// the case's values require it, and it was never requested or its request was recalled. It is also missing if its
+// request timed out unfairly, for example while this case was suspended; see isCrossed.
+//
+// The entering parameter is the state that the case is about to enter, or nil. That state's opinions are left out,
+// because entering the state asks for them.
 func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedure.Child) {
 	for _, state := range d.m.States {
 		for i := range state.Opens {
@@ -38,9 +44,9 @@ func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedu
 				continue
 			}
 
-			// A silence is crossed if it came while the case was suspended, or before the office had followed a change
-			// of its time. It counts as a recall, but the case had not given the request up, so the office is asked
-			// again even if the facts do not require it.
+			// IsCrossed means that the request timed out unfairly: while this case was suspended, or before the other
+			// office had received a change to its time limit. Such a request is marked as recalled, although this case
+			// still wants the answer. So ask again, even if the values do not require the opinion.
 			wasCrossed := current != nil && current.IsCrossed
 			if wasCrossed || d.facts.IsRequiredBy(state, declared) {
 				missing = append(missing, declared)
@@ -50,8 +56,9 @@ func (d *decider) missingOpinions(entering *procedure.State) (missing []*procedu
 	return missing
 }
 
-// checkNothingRequired refuses the move if it gives the case its result, although an opinion is missing. The
-// facts include the move's input, which may be what requires the opinion.
+// checkNothingRequired refuses a planned transition if it would give the case its result before a required opinion of
+// another office has been asked for. The check includes the transition's own input, which may be what makes the opinion
+// required.
 func (d *decider) checkNothingRequired(way route) error {
 	if !d.givesResult(way) {
 		return nil
@@ -66,16 +73,21 @@ func (d *decider) checkNothingRequired(way route) error {
 	return d.refuse(casefile.CodeRequired, reason, missing[0].Name)
 }
 
-// givesResult reports whether a route gives the case its result. A procedure may end as done without issuing anything.
-// If it has issued its decision, the ending only hands it over.
+// givesResult reports whether a planned transition gives the applicant the result. That is so if it issues the result,
+// or if it ends the case as done before any decision was issued, as in a procedure that issues no document. Ending the
+// case after the decision only hands the result over, and does not count.
 func (d *env) givesResult(way route) bool {
 	endsAsDone := way.to != nil && way.to.Outcome == procedure.Done
 	return way.issues(procedure.Result) || (endsAsDone && !d.c.Fold.HasDecision)
 }
 
-// followFacts redirects the requests that went to a district which their field no longer names, and asks for the
-// opinions that have become required. It then takes the case back to its wait if it could otherwise reach its result
-// without them. All this happens at the time of the last entry. A suspended case catches up when it resumes.
+// followFacts brings the case's requests to other offices into line with its current values, which a correction, for
+// example, may have changed. It runs each time before timers are fired, and its entries have the time of the case's
+// last entry.
+//
+// It redirects requests whose destination district has changed, and asks for opinions that have become required. If the
+// case could now reach its result without those opinions, followFacts moves it back to a state that waits for them. A
+// suspended case is left alone until it resumes.
 func (d *decider) followFacts() error {
 	isActive := d.c.Started() && !d.c.Ended() && !d.c.Suspended()
 	if !isActive {
@@ -100,8 +112,9 @@ func (d *decider) followFacts() error {
 	return nil
 }
 
-// isDecided reports whether the case has issued its result or its refusal, and is not on its way to another result, as
-// it is after a reissue.
+// isDecided reports whether the office's decision on the case is made: the result or a refusal has been issued, and no
+// further result lies ahead. If an incorrect result is withdrawn for a reissue, the case is undecided again until the
+// new result is issued.
 func (d *env) isDecided() bool {
 	if !d.c.Fold.HasDecision {
 		return false
@@ -113,13 +126,13 @@ func (d *env) isDecided() bool {
 	return !slices.ContainsFunc(d.m.Ahead(d.c.State, isNoReissue), mayIssueResult)
 }
 
-// mayIssueResult reports whether a move of the state can issue the result.
 func mayIssueResult(state *procedure.State) bool {
 	return slices.ContainsFunc(state.Transitions, func(trans *procedure.Transition) bool { return trans.MayIssue(procedure.Result) })
 }
 
-// askRequired writes the entry that asks for some opinions. One that cannot be asked for stays missing, so that
-// checkNothingRequired holds the result back.
+// askRequired writes an entry that requests the missing opinions from other offices. It skips any request that cannot
+// be made, and writes no entry if none can. A skipped opinion stays missing, so checkNothingRequired keeps the case
+// from getting its result.
 func (d *decider) askRequired(missing []*procedure.Child) error {
 	e := d.draft(d.c.At, journal.Stayed)
 	e.Event = journal.EventRequestAsk
@@ -127,7 +140,7 @@ func (d *decider) askRequired(missing []*procedure.Child) error {
 	for _, declared := range missing {
 		choice := unitChoice{children: d.unitAskedBefore(declared), isAutomatic: true}
 		req, err := d.newChildRequest(e, declared, choice)
-		if isRefusal(err) { // as when a guard of its limit cannot be evaluated; no person is there to be told
+		if isRefusal(err) { // such as a guard of its limit that cannot be evaluated; there is no user to report this to
 			continue
 		}
 		if err != nil {
@@ -143,7 +156,9 @@ func (d *decider) askRequired(missing []*procedure.Child) error {
 	return d.emit(e)
 }
 
-// unitAskedBefore names the unit of the current request for an opinion, if there is one and it can be asked again.
+// unitAskedBefore returns the unit that was last asked for the given opinion, so that an automatic repeat of the
+// request goes to the same unit. The result has one element. It is nil if there is no previous request, or if that unit
+// can no longer be asked.
 func (d *env) unitAskedBefore(declared *procedure.Child) []ChildUnit {
 	earlier := casefile.CurrentAmong(d.c.Children, declared.Name)
 	if earlier == nil {
@@ -160,7 +175,8 @@ func (d *env) unitAskedBefore(declared *procedure.Child) []ChildUnit {
 	return []ChildUnit{{Child: declared.Name, Unit: unit}}
 }
 
-// awaitsRequests reports whether a case waits for its requests in a state.
+// awaitsRequests reports whether a case in state waits for answers from its child cases: either state is declared as
+// such a wait, or it has an automatic transition that fires once all children have ended.
 func awaitsRequests(state *procedure.State) bool {
 	followsAll := func(trans *procedure.Transition) bool {
 		return trans.Automatic() && trans.After.Kind == procedure.TriggerAllChildren
@@ -168,19 +184,23 @@ func awaitsRequests(state *procedure.State) bool {
 	return state.WaitsFor == procedure.WaitsForChild || slices.ContainsFunc(state.Transitions, followsAll)
 }
 
-// waitToRepeat returns the state to which the case must go back, or nil. It goes back only if a required opinion was
-// asked for without a move, the case has not waited for it since, and it could reach its result without another wait.
+// waitToRepeat returns the state to which the case must go back to wait for another office's opinion, or nil if the
+// case can stay where it is.
 //
-// followFacts tests this each time, and not only when it asks for the opinion. A case on its way to a refusal has no
-// result ahead, but may still be sent back to a step that follows the wait.
+// A correction, for example, can make an opinion required after the case has passed the state that waits for opinions.
+// The opinion is then requested without a transition. The case must go back if it has not waited since, and could reach
+// its result without waiting again.
+//
+// The answer can change as the case moves, so followFacts checks every time. For example, a case that is heading for a
+// refusal need not wait, but may later be sent back and head for a result again.
 func (d *env) waitToRepeat() *procedure.State {
 	if !slices.ContainsFunc(d.c.Children, func(ch casefile.Child) bool { return ch.IsAskedWithoutTransition }) {
-		return nil // the usual answer, which needs no search of the procedure
+		return nil // the common case, which needs no search of the procedure
 	}
 
-	// A wait for the applicant's documents ends first, so that they keep the time that they were given; the office may
-	// be unable to ask for those documents again. If the next move could give the result, going back afterwards is too
-	// late.
+	// Let a wait for the applicant's documents end first, so that the applicant keeps the time that they were given;
+	// the office may be unable to ask for those documents again. But if the next transition could give the result,
+	// going back afterwards would be too late.
 	if d.c.Fold.AwaitsDocuments && !d.mayGiveResultAtOnce() {
 		return nil
 	}
@@ -188,7 +208,8 @@ func (d *env) waitToRepeat() *procedure.State {
 	lastWait, enteredSeq := d.lastWait()
 	isUnawaited := func(ch casefile.Child) bool {
 		askedIn := d.m.State(ch.State) // nil if a migration has removed the state
-		// The case has waited for the request if it has entered a wait since, or was in one when it asked.
+		// The case has waited for the request if it entered a waiting state afterwards, or was in such a state when it
+		// asked.
 		wasAwaited := enteredSeq > ch.Requested || (askedIn != nil && awaitsRequests(askedIn))
 		return ch.IsAskedWithoutTransition && !wasAwaited && d.c.IsCurrent(&ch) && d.c.Requires(d.m, ch.Name)
 	}
@@ -202,7 +223,9 @@ func (d *env) waitToRepeat() *procedure.State {
 	return lastWait
 }
 
-// mayGiveResultAtOnce reports whether a single move can issue the result, or end the case as done.
+// mayGiveResultAtOnce reports whether the case is one transition away from issuing its result or ending as done,
+// ignoring guards. It is used when a case has to go back and wait for another office's opinion. Going back can be put
+// off only while the result is further away than that.
 func (d *env) mayGiveResultAtOnce() bool {
 	state := d.m.State(d.c.State)
 	isFirstTransition := func(from *procedure.State, _ *procedure.Transition) bool { return from == state }
@@ -210,8 +233,9 @@ func (d *env) mayGiveResultAtOnce() bool {
 	return mayIssueResult(state) || slices.ContainsFunc(d.m.Ahead(state.Name, isFirstTransition), isDone)
 }
 
-// lastWait returns the state in which the case last waited for requests, and the entry by which it entered that state.
-// It returns nil and 0 if the case has never waited.
+// lastWait returns the state in which the case most recently waited for answers from its child cases, and the sequence
+// number of the entry by which the case entered that state. It returns nil and 0 if the case has never been in such a
+// state.
 func (d *env) lastWait() (wait *procedure.State, enteredSeq int64) {
 	for _, entered := range d.c.Fold.Entered {
 		state := d.m.State(entered.State) // nil if a migration has removed the state
@@ -223,8 +247,9 @@ func (d *env) lastWait() (wait *procedure.State, enteredSeq int64) {
 	return wait, enteredSeq
 }
 
-// bypassedWait returns a wait for requests that leads to the current state, or nil. A procedure may send a case round
-// such a wait if there is nobody to ask.
+// bypassedWait returns a state that waits for child cases and from which the case's current state can be reached, or
+// nil. It is used when an opinion becomes required in a case that never waited, because a procedure may skip the
+// waiting state if there is nobody to ask.
 func (d *env) bypassedWait() *procedure.State {
 	current := d.m.State(d.c.State)
 	anyTransition := func(*procedure.State, *procedure.Transition) bool { return true }
@@ -236,7 +261,9 @@ func (d *env) bypassedWait() *procedure.State {
 	return nil
 }
 
-// canSkipWait reports whether the case can go on to its result without waiting for requests.
+// canSkipWait reports whether the case can reach its result without passing through a state that waits for child cases.
+// If so, an opinion that is requested now might never be waited for. Guards are ignored, and so are transitions that
+// send the case back.
 func (d *env) canSkipWait() bool {
 	leavesNoWait := func(from *procedure.State, _ *procedure.Transition) bool { return !awaitsRequests(from) }
 	givesResult := func(state *procedure.State) bool {
@@ -245,8 +272,12 @@ func (d *env) canSkipWait() bool {
 	return slices.ContainsFunc(d.m.Ahead(d.c.State, leavesNoWait), givesResult)
 }
 
-// repeatWait writes the entry by which the case enters a wait for requests. The route has no branch, so the handover is
-// nobody's return. The case stays where it is if it cannot enter that state, as when no unit has the role of its owner.
+// repeatWait writes an entry that moves the case to wait, a state that waits for other offices' answers. It is called
+// when an opinion was requested after the case had passed that state. No declared transition is used, so nobody is
+// counted as having sent the case back.
+//
+// If the case cannot enter wait, for example because no unit has the role that owns the state, repeatWait writes
+// nothing and returns nil.
 func (d *decider) repeatWait(wait *procedure.State) error {
 	e := d.draft(d.c.At, journal.Moved)
 	e.Event = journal.EventRequestAsk

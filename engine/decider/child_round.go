@@ -10,30 +10,40 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file says which of a case's requests count when it has asked more than once.
+// This file decides which requests count when a case has asked the same office more than once.
 //
-// A request is a child case, and its name is its key in the procedure. An objection is a request that ended with the
+// A request is a child case, identified in the procedure by its name. An objection is a request that ended with the
 // outcome refused.
 //
-//   - A new request replaces the earlier one of the same name, which is given notice if it is open. A replaced request
-//     triggers no move, is not awaited and returns no values. A request that is not repeated stays current.
-//   - An opinion that is open or agreed is repeated only if a value or document that goes with it has changed since it
-//     was sent, if its objection stands, or if the asker names another unit. A written procedure is always repeated.
-//   - An objection stands until a later request of the same name ends with the outcome done. Silence and a recall
-//     lift nothing, and neither does another unit that was asked before the objection came. Guards see a standing
-//     objection instead of the current request, except those of a move that follows any child.
-//   - An office whose objection stands is asked again whenever a state opens that name, whatever the condition says.
-//   - A case with a standing objection cannot be voided, or migrate to a version that lacks the name.
-//   - If the case has acted on an answer that is then reopened, it takes the new values only if its head lets it
-//     return to the wait. Until the head has decided, guards see no new agreement, and a move after all children waits
-//     too, unless it only ends a wait for other requests and has no condition. The head decides even if the request is
-//     replaced or recalled meanwhile.
+//   - A new request replaces the earlier request of the same name, which is notified if it is still open. A replaced
+//     request triggers no transition, is not awaited and returns no values. A request that is not repeated stays
+//     current.
+//   - An opinion that is open or agreed is requested again only if a value or document that was sent with it has
+//     changed, if its objection stands, or if the officer names another unit. A child case with a procedure file of its
+//     own is always requested again.
+//   - An objection stands until a later request of the same name ends with the outcome done. A timeout or a recall does
+//     not clear it, nor does the agreement of another unit that was asked before the objection came. Guards see a
+//     standing objection instead of the current request, except the guards of a transition that fires when any child
+//     ends.
+//   - An office whose objection stands is asked again whenever a state opens a request of that name, even if the
+//     request's condition is false.
+//   - A case with a standing objection cannot be voided, or migrate to a version that lacks the request's name.
+//   - If the case has acted on the answer of a child that is then reopened, a head decides whether to roll the case
+//     back to its wait. The case takes the child's new values only if it is rolled back. Until the head has decided,
+//     guards see no new agreement. A transition that fires after all children waits too, unless it only ends a wait for
+//     other requests and has no condition. The head decides even if the request is replaced or recalled meanwhile.
 
-// takesAnswerOf reports whether the case is moved by a child's ending and takes its values.
+// takesAnswerOf reports whether the answer of child case ch counts, so that it can trigger a transition and supply
+// values. It does not count if, for example, a newer request has replaced ch, or ch was reopened after this case had
+// acted on its first answer and no head has rolled this case back.
 func (d *env) takesAnswerOf(ch *casefile.Child) bool { return d.c.Heeds(ch) && !ch.IsSetAside() }
 
-// reliesOn reports whether a move after all children depends on a child's answer. It does, unless its state makes other
-// requests and the move has no condition that could read the answer.
+// reliesOn reports whether an automatic transition may depend on the answer of the child case ch. The transition leaves
+// state once all children have ended. If ch is reopened, a dependent transition must wait until a head has decided
+// whether to roll the case back.
+//
+// The test is cautious. It returns false only if the state opens other children but not ch, and the transition has no
+// guard that could read the answer.
 func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.Child) bool {
 	if len(state.Opens) == 0 || ch.IsOpenedBy(state) {
 		return true
@@ -41,8 +51,12 @@ func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.
 	return trans.When != nil || slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.When != nil })
 }
 
-// asks reports whether the move makes a request. It does if that office's objection stands, or if the condition
-// is true and the office has not had the same question already.
+// asks reports whether a transition should send the request ch (a child case) that its destination state declares. The
+// choice parameter holds any units that the officer has picked.
+//
+// The guard ch.When decides, with two exceptions. An office that has objected is always asked again, so that the
+// objection can be resolved. An opinion is not requested if that would only repeat the previous request; see
+// hasSameQuestion.
 func (d *decider) asks(ch *procedure.Child, choice unitChoice) (bool, error) {
 	if d.c.Objection(ch.Name) != nil {
 		return true, nil
@@ -53,11 +67,13 @@ func (d *decider) asks(ch *procedure.Child, choice unitChoice) (bool, error) {
 	return d.evalGuard(ch.When)
 }
 
-// hasSameQuestion reports whether the current request for an opinion is open or agreed, and went with the values and
-// documents that a new one would get.
+// hasSameQuestion reports whether a new request for another office's opinion would only repeat the previous request.
+// That is so if the previous request is still open or was agreed to, the values and documents to send are unchanged,
+// and the officer has not chosen a different unit.
 func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) bool {
 	current := casefile.CurrentAmong(d.c.Children, declared.Name)
-	// The case takes no answer from a request that is set aside, so only a new one can give it the opinion.
+	// A request is set aside if it was reopened after the case had acted on its answer. Its later answers are ignored,
+	// so a new request is needed.
 	if current == nil || current.IsSetAside() {
 		return false
 	}
@@ -65,8 +81,8 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 		return false
 	}
 
-	// An asker may name another unit, as after a misdirected request. That unit needs a request of its own. A unit
-	// of another district is named "district:unit".
+	// An officer may name another unit, for example because the first request was misdirected. That unit needs a
+	// request of its own. A unit of another district is written "district:unit".
 	named := choice.unitOf(declared.Name)
 	isAtHome := current.District == d.c.District || slices.Contains(d.view.Continues(), current.District)
 	isSameUnit := named == current.District+":"+current.Unit || (isAtHome && named == current.Unit)
@@ -81,8 +97,11 @@ func (d *decider) hasSameQuestion(declared *procedure.Child, choice unitChoice) 
 	return hasSameValues && slices.Equal(again.Documents, current.SentDocuments)
 }
 
-// unitsToAsk returns the units among which the asker chooses. While an objection stands, that is the unit which
-// objected, or its successors, unless the district has taken the role from them.
+// unitsToAsk returns the units to which the request ch (a child case) can be sent: the units to which the district has
+// given the role ch.At. It returns nil if a field of the case names the destination district.
+//
+// The list is narrower if a unit has objected to an earlier request of the same name. Until that objection is resolved,
+// only that unit or its successors can be asked, provided that any of them still has the role.
 func (d *env) unitsToAsk(ch *procedure.Child) []string {
 	if ch.IsAtField { // the district in the field chooses its own unit
 		return nil
@@ -94,7 +113,8 @@ func (d *env) unitsToAsk(ch *procedure.Child) []string {
 		return bound
 	}
 
-	// A unit of another district is bound as "district:unit", unless this district has taken over from that one.
+	// The list of bound units names a unit of another district as "district:unit", so write the objector that way too.
+	// No prefix is needed if the case's district has taken over the objector's district.
 	objectors := append(d.view.Successors(objection.Unit), objection.Unit)
 	if objection.District != d.c.District && !slices.Contains(d.view.Continues(), objection.District) {
 		objectors = []string{objection.District + ":" + objection.Unit}
@@ -107,7 +127,11 @@ func (d *env) unitsToAsk(ch *procedure.Child) []string {
 	return objectors
 }
 
-// pickUnitToAsk chooses the unit that gets a request. It refuses to go round an objection by asking another unit.
+// pickUnitToAsk returns the unit that gets the request ch (a child case). The choice parameter holds any unit that the
+// officer has picked.
+//
+// A unit may have objected to an earlier request of the same name. Until that objection is resolved, pickUnitToAsk
+// refuses a different unit, so that an officer cannot get round the objection by asking somebody else.
 func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, error) {
 	units := d.unitsToAsk(ch)
 	named := choice.unitOf(ch.Name)
@@ -120,7 +144,8 @@ func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, err
 		return "", blame(refusal, casefile.UnitPrefix+ch.Name, casefile.Invalid)
 	}
 
-	// A case that returns to an office goes to the unit that had it. An opinion is asked of a unit by choice each time.
+	// If the case returns to another office's steps, default to the unit that performed them before. An opinion has no
+	// such default.
 	last := ""
 	if earlier := casefile.CurrentAmong(d.c.Children, ch.Name); earlier != nil && ch.IsSteps() {
 		last = strings.TrimPrefix(earlier.District+":"+earlier.Unit, d.c.District+":")
@@ -128,15 +153,17 @@ func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, err
 	return d.pickUnit(casefile.UnitPrefix+ch.Name, units, named, last, ch.At, choice)
 }
 
-// recallReplaced adds to the draft a notice for the open request that a new one with the same name replaces.
+// recallReplaced tells a child case that its answer is no longer needed, because the draft entry e replaces it with a
+// new request of the same name. It adds that notice to e, unless there is no such child or the child has ended.
 func (d *env) recallReplaced(e *journal.Entry, name string) {
 	if earlier := casefile.CurrentAmong(d.c.Children, name); earlier != nil && earlier.Open() {
 		e.Notices = append(e.Notices, journal.ChildNotice{ID: earlier.ID, District: earlier.District})
 	}
 }
 
-// objectionObstacle refuses a migration to a version in which a standing objection could not be answered. An office
-// that an officer chose needs no declaration to be asked again.
+// objectionObstacle returns why another office's objection prevents migration to a new procedure version, or a zero
+// text. An objection is resolved by asking the office again, so the new version must still declare the request that
+// drew the objection. Ad hoc (advisory) requests need no declaration, so they never prevent migration.
 func (d *env) objectionObstacle(to *procedure.Machine) i18n.Text {
 	for i := range d.c.Children {
 		ch := &d.c.Children[i]

@@ -9,173 +9,199 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Command is a request to change a case. Decide keeps no reference to it.
+// Command is a request to change a case, and the input of [Decide]. Most commands set only Event, Actor and their
+// input. Other fields carry facts that the caller has looked up, because Decide does no I/O. A command can also be a
+// delivery: a message from the engine about a related case, such as the end of a child case.
+//
+// Decide keeps no reference to the Command.
 type Command struct {
-	// ID identifies the command, so that a retry has no second effect (law 7). Package engine sets it. The
-	// engine's own commands have none.
+	// ID identifies the command, so that a retry has no second effect (law 7 in the documentation of package engine).
+	// Package engine sets it. It is empty for the engine's own commands.
 	ID string
-	// Digest is the salted hash of the command's content, and is set together with ID. It tells a retry from
-	// a different command with the same id.
+	// Digest is the salted hash of the command's content, and is set together with ID. It distinguishes a retry from a
+	// different command with the same ID.
 	Digest [32]byte
-	// Channel tells how the command arrived. It is recorded in the entry, but no rule reads it.
+	// Channel says how the command arrived, such as from the command line. It is recorded in the entry.
 	Channel journal.Channel
-	// Service is the name of the program that sent the command for the Actor. Like Channel, it is only recorded.
+	// Service is the name of the program that sent the command on behalf of Actor. It is recorded in the entry.
 	Service string
-	// IsUnwitnessed means that the sender can name any actor, so separation of duties cannot be
-	// enforced. Moves with not_by are then refused.
+	// IsUnwitnessed means that the sending program can name anybody as Actor, so separation of duties cannot be
+	// enforced. An officer's transition that has such a rule (not_by) is then refused.
 	IsUnwitnessed bool
-	// Tasks, unless it is nil, are the only tasks in which the sender may move as the Program.
+	// Tasks restricts a sender that acts as [journal.Program]. A step that a program performs names its task, and the
+	// sender may act only in steps whose task is listed. Nil means no restriction.
 	Tasks []string
-	// Disabled are the built-in events that the sender may not use. Like Tasks it is a permission, which entries
-	// do not record and replay ignores.
+	// Disabled lists the built-in events that the sender may not use. Disabled and Tasks are permissions, which entries
+	// do not record and a replay ignores.
 	Disabled []string
 
-	// Event names what to do: a move that the procedure declares, a built-in command or a delivery.
+	// Event says what to do. It names a transition of the procedure, a built-in command or a delivery.
 	Event string
-	// Actor is an officer's id, Applicant, Parent, Program, or Engine for deliveries. An officer of another district
-	// is "district:id", and the caller must have checked their post there.
+	// Actor is who gives the command: an officer's id, [journal.Applicant], [journal.Parent], [journal.Program], or
+	// [journal.Engine] for deliveries. An officer of another district is written "district:id", and the caller must
+	// have checked that officer's role there.
 	Actor string
-	// For is whom an officer acts for: an officer on leave, or Applicant.
+	// For is the person on whose behalf Actor acts: an officer on leave, or [journal.Applicant]. It may be empty.
 	For string
-	// Expect is the last sequence number that the caller saw, for optimistic locking. Zero skips the check.
+	// Expect is the sequence number of the last entry that the caller saw, for optimistic locking. Zero skips the
+	// check.
 	Expect int64
 
-	// Unit is the next holder if several units are bound to the role, or the receiver of a
-	// forward.
+	// Unit is the unit that gets the case: the target of a forward, or the next assignee if several units are bound to
+	// the next step's role.
 	Unit string
-	// District is the receiver of a transfer.
+	// District is the district to which the case is transferred.
 	District string
-	// Officer is the receiver of an assignment, who is asked for an explanation, or who is admitted or excluded.
-	// With a move, it is the officer who gets the next step; the actor must be allowed to assign in that unit.
+	// Officer is the officer who is assigned the case, asked for an explanation, or admitted to or excluded from a
+	// confidential case. With a transition, Officer gets the next step, and Actor must be allowed to assign cases in
+	// that step's unit.
 	Officer string
-	// AssignedOfficer is the officer whom the caller has chosen among [Decision.Candidates]. Anybody else is ignored.
+	// AssignedOfficer is the officer whom the caller has picked from [Decision.Candidates] for automatic assignment. It
+	// is ignored unless the officer is a candidate.
 	AssignedOfficer string
-	// Answer is the sequence number of the answer to accept or return. It may be 0 if the actor
-	// has only one to review.
+	// Answer is used when Actor accepts an explanation that somebody has given, or sends it back. It is the sequence
+	// number of the entry with that explanation, and may be 0 if Actor has only one explanation to review.
 	Answer int64
-	// Ruling is set for EventRule, unless [IsRuling] says that a move is meant.
+	// Ruling is the input of [journal.EventRule], by which a unit head excuses a delay or charges it to a unit. It is
+	// set if [IsRuling] is true for Event.
 	Ruling *RulingInput
-	// Request is set for an event that [journal.ManagesRequest]. For EventParentExtended, it has the new date.
+	// Request is the input for sending, extending or recalling a request to another office; see
+	// [journal.ManagesRequest]. For [journal.EventParentExtended], it holds the new due date.
 	Request journal.RequestChange
-	// Units choose the unit of each child whose role is bound to several.
+	// Units selects the unit for each new child case whose role is bound to several units.
 	Units []ChildUnit
 
-	// Inputs are the values of fields, and the reason.
+	// Inputs holds the field values and the reason.
 	Inputs []journal.Input
-	// Data takes the place of Inputs when the engine opens the successor of a transferred case.
+	// Data is used instead of Inputs when the engine opens the case that continues a transferred case.
 	Data []journal.FieldValue
-	// Documents are the documents that come with the command. For EventErase, they name what to erase.
+	// Documents holds the documents that come with the command. For [journal.EventErase], it names what to erase.
 	Documents []journal.Document
-	// Unchanged names those documents, here or in End or Passed, whose files the case or its predecessor has had.
-	// Commitments are salted, so only package engine can tell, and a replay trusts [journal.Entry.Unchanged].
+	// Unchanged names the documents that are handed in again with files that the case or its predecessor already had.
+	// The documents may be in Documents, End or Passed. Package engine compares the files, because the journal holds
+	// only salted hashes. A replay trusts [journal.Entry.Unchanged].
 	Unchanged []string
-	// Lacks names the declared documents and the extra documents that are requested from the applicant.
-	// An officer's opening may name here the documents that the applicant has not brought; see [MayOpenIncomplete].
+	// Lacks names the documents to request from the applicant, including those in ExtraDocuments. In an officer's
+	// opening, it may name the documents that the applicant has not brought; see [MayOpenIncomplete].
 	Lacks []string
-	// ExtraDocuments are the documents of Lacks that the command describes in free text. Each has the next
-	// [journal.ExtraDocumentName] of the case and the commitment to its text.
+	// ExtraDocuments holds the documents in Lacks that the procedure does not declare, and that the officer describes
+	// in free text. Each has the case's next [journal.ExtraDocumentName] and a salted hash of its description.
 	ExtraDocuments []journal.Document
-	// Amounts extend timers. A timer that is left out is extended by the declared amount. For EventCorrect, each
-	// replaces the latest extension of its timer, and one with neither a Limit nor an Until removes it.
+	// Amounts says by how much to extend each timer. A timer that is not listed is extended by the amount that the
+	// transition declares. For [journal.EventCorrect], each Amount replaces the latest extension of its timer, and an
+	// Amount with neither Limit nor Until removes that extension.
 	Amounts []Amount
-	// FieldErrors are the inputs that the caller has left out above because they are Invalid or NotAccepted, such as a file
-	// that has expired. The command is refused, and they are listed with its other bad inputs. The Reason of an invalid
-	// one says why without naming it.
+	// FieldErrors lists the inputs that the caller has already rejected as Invalid or NotAccepted, such as an uploaded
+	// file that has expired, and has left out of the fields above. If there are any, the command is refused, and the
+	// refusal lists them with its other field errors. The Reason of an invalid input must not repeat the input's name.
 	FieldErrors []casefile.FieldError
-	// Questions are set for EventAnswer. The first must concern the person who answers, and their
-	// answer covers each of the others that concerns them too.
+	// Questions is the input of [journal.EventAnswer], by which a person explains findings (suspicious patterns, such
+	// as a long delay). Each element identifies one finding. The first must concern that person. The explanation covers
+	// the others only if they concern that person too.
 	Questions []journal.Question
 
-	// Stated is a past time that the actor attests, or zero. It is when the application was received, or when
-	// the applicant came. A correction takes it, and so does a move that ends a wait for the applicant.
+	// Stated is a past time that Actor attests, or zero: when the application was really received, or when the
+	// applicant came with requested documents. It is accepted by some corrections, and by a transition that ends a wait
+	// for the applicant.
 	Stated time.Time
-	// DuplicateOf is the number of the case that the case to be voided duplicates, or "".
+	// DuplicateOf is the number of the original case if this case is voided as a duplicate, or "".
 	DuplicateOf string
-	// NumberTakenBy is the number of another case whose result has the number that the command gives, or "". The
-	// journal does not record it, so a replay does not repeat that check.
+	// NumberTakenBy is the number of another case that already has the result number that this command gives, or "".
+	// The journal does not record it, so a replay does not repeat that check.
 	NumberTakenBy string
-	// HasOtherApplicant reports that the case to be voided as a duplicate names another applicant than its original.
-	// It comes from personal values, so a replay does not repeat that check.
+	// HasOtherApplicant reports that this case and the case in DuplicateOf have different applicants. It is derived
+	// from personal data, so a replay does not repeat that check.
 	HasOtherApplicant bool
-	// Similar is what an opening records in [journal.Opening.Similar]. It affects nothing else.
+	// Similar holds the ids of the cases that resemble a case being opened. It is only recorded, in
+	// [journal.Opening.Similar].
 	Similar []string
-	// Recipient, unless it is nil, has the command checked against the way in which the result is sent. It comes from
-	// personal values, so a replay, of any edition, has none and does not repeat that check.
+	// Recipient says how the result can be sent to the applicant, so that the command can be checked against that. Nil
+	// skips the check. Recipient is derived from personal data, so it is always nil in a replay.
 	Recipient *Recipient
-	// IsFollowed means that another case follows this one, which then cannot be reopened.
+	// IsFollowed means that a later case continues this case's application, so this case cannot be reopened.
 	IsFollowed bool
-	// IsInTransit means that the case is transferred and its successor has not arrived, so nothing can be erased yet.
+	// IsInTransit means that the case was transferred and the other district has not yet opened the case that continues
+	// it, so nothing can be erased yet.
 	IsInTransit bool
-	// IsOriginalVoided means that the original case that the pending request names has been voided since.
+	// IsOriginalVoided means that a request to void this case as a duplicate is pending, and the original case has been
+	// voided meanwhile. The request then cannot be confirmed.
 	IsOriginalVoided bool
-	// Classes are those of the district that [casefile.ForeignPlace] names, sorted. For the opening of a request they are
-	// [journal.ChildRequest.Classes].
+	// Classes holds the sorted categories (such as "remote") of another district, which can select the case's time
+	// limits. It is needed if the land or business lies in that district; see [casefile.ForeignPlace]. When a case is
+	// opened as another case's request, Classes is [journal.ChildRequest.Classes].
 	Classes []string
-	// Versions are set if an earlier receipt is stated or pending.
+	// Versions holds the procedure versions to which a corrected time of receipt would migrate the case. It is set if
+	// the command states such a time, or such a correction is pending.
 	Versions ReceiptVersions
 
-	// End is set for EventChildEnded, and tells how the child ended.
+	// End says how a child case ended. It is set for [journal.EventChildEnded].
 	End *ChildEnd
-	// Reply is set for EventChildNotified, and tells how the child reacted to its notice.
+	// Reply says how a child case reacted to being told that it is no longer needed. It is set for
+	// [journal.EventChildNotified].
 	Reply *NoticeReply
-	// Passed is set for an EventCorrect that a parent or child passes on.
+	// Passed holds corrected values that a parent or child case passes on with [journal.EventCorrect].
 	Passed *PassedCorrection
-	// Sender is set for a delivery which says that a parent or child has ended or was reopened. It is also set
-	// for a [journal.NoticeChange], and names the transfer that a delivery of EventReopen undoes.
+	// Sender identifies the entry that a delivery reports: the ending or reopening of a parent or child case, or a
+	// parent's [journal.NoticeChange]. For a delivery of [journal.EventReopen], it identifies the transfer to undo.
 	Sender Sender
-	// SentAt is when the entry that sent a NoticeChange took effect.
+	// SentAt is when the parent's suspension, resumption or extension took effect. It is set for the delivery of a
+	// [journal.NoticeChange].
 	SentAt time.Time
 
-	// Migration makes the command a migration.
+	// Migration, if not nil, makes the command migrate the case to another version of its procedure.
 	Migration *MigrationInput
 }
 
-// Amount is an amount to add to a timer's allowance.
+// Amount says by how much a command extends the time limit of one timer.
 type Amount struct {
-	Timer string // or sla.Step
+	Timer string // the name of a case timer, or [sla.StepTimer]
 	Limit calendar.Limit
-	// Until, if set, replaces Limit: the amount is the largest that makes the timer due on that date.
-	// The entry records the amount.
+	// Until, if not zero, is used instead of Limit. The timer is extended by the largest amount that makes it due on
+	// that date, and the entry records that amount.
 	Until calendar.Date
 }
 
-// ChildUnit names the unit that first holds a child case.
+// ChildUnit selects the unit that is first assigned a new child case. Child is the child's name in the parent's
+// procedure.
 type ChildUnit struct{ Child, Unit string }
 
-// ChildEnd tells a parent how its child ended. State, Outcome and At come from the child's last
-// entry, and At is that entry's effective time.
+// ChildEnd tells a parent case how its child case ended; see [Command.End]. Case is the child's id. State and Outcome
+// come from the child's last entry, and At is when that entry took effect.
 type ChildEnd struct {
 	Case    string
 	State   string
 	Outcome procedure.Outcome
 	At      time.Time
 	Data    []journal.FieldValue // all of the child's values, under the child's field names
-	// Documents are all of the child's, and Reason is that of its last entry. A request of steps returns both, and
-	// an opinion the reason.
+	// Documents holds all of the child's documents, and Reason is the reason in its last entry. The parent takes both
+	// from a child that performed some of the parent's steps, and only Reason from a child that gave an opinion.
 	Documents []journal.Document
 	Reason    journal.Commitment
-	Event     string // the child's last move if its parent's notice called for it, else ""
-	// IsSilent is the IsSilence of the child's last entry.
+	Event     string // the child's last transition if a notice from the parent triggered it, or ""
+	// IsSilent means that the child timed out without an answer; see [journal.Entry.IsSilence].
 	IsSilent bool
-	// Followed is as in the [journal.RelativeEvent] of the child's last entry.
+	// Followed counts the parent's suspensions, resumptions and extensions that had reached the child when it timed
+	// out.
 	Followed int
-	// IsDeclined means that the asked district did not take the request, so the child was never opened. Outcome is
+	// IsDeclined means that the asked district did not accept the request, so the child was never opened. Outcome is
 	// then Cancelled, and At is the time of the request.
 	IsDeclined bool
 }
 
-// Sender names the entry of a parent or child that a delivery reports. Deliveries may be repeated or out
-// of order, so a case ignores any that is older than the last one it recorded.
+// Sender identifies the journal entry of a parent or child case that a message to this case reports, such as the entry
+// that ended the child. Messages may be repeated or arrive out of order, so a case uses Seq to ignore any that is no
+// newer than the last message that it recorded.
 type Sender struct {
 	Case string
 	Seq  int64 // 0 if it is not known
 }
 
-// isBefore reports whether the sender's entry is known, and is no later than the last one that was recorded.
+// isBefore reports whether a message from s is a repeat or out of date, given the sequence number of the last message
+// recorded from the same case. It returns false if s.Seq is unknown.
 func (s Sender) isBefore(lastRecorded int64) bool { return 0 < s.Seq && s.Seq <= lastRecorded }
 
-// NoticeReply is a child's reaction to its parent's end. Event is the move it took, or
-// "" if it continues on its own.
+// NoticeReply tells a parent case how its child case reacted to being told that the parent has ended or no longer needs
+// it. Case is the child's id. Event is the transition that the child took, or "" if the child continues on its own.
 type NoticeReply struct {
 	Case  string
 	Event string

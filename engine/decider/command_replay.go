@@ -10,19 +10,22 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// CommandOf rebuilds the command that an entry records, so that an auditor can replay it at the
-// entry's time and compare. It returns nil for an entry that needs no command, such as that of a timer or a
-// recomputation. The text of personal values and Expect are not in the journal and stay empty.
+// CommandOf rebuilds the command that produced entry, so that an audit can decide the command again and compare the
+// outcome with entry. It returns nil for an entry that the engine writes without a command, such as a timer's expiry.
+// Expect and the text of personal values are not in the journal, and stay empty.
 //
-// c is the case before the entry. For an opening, fill it in from Entry.Opening. For a migration,
-// set Command.Migration.To to the version that Entry.Migration names. If Entry.Correction names a
-// version, set both of Command.Versions to it. For a ruling, set [RulingInput.Refusal].
+// c is the case before entry. Before replaying the command, the caller must supply what the journal only refers to:
+//
+//   - For an opening, fill in c from entry.Opening.
+//   - For a migration, set Command.Migration.To to the version that entry.Migration names.
+//   - If entry.Correction names a version, set both fields of Command.Versions to that version.
+//   - For a ruling, set [RulingInput.Refusal].
 func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Command {
-	if entry.IsFromParent() { // the parent has suspended, resumed or extended this case, by a delivery
+	if entry.IsFromParent() { // the parent has suspended, resumed or extended this case
 		return followCommand(entry)
 	}
 
-	// A reopening, correction, exclusion or erasure is a delivery if a relative passed it on, which its actor or its
+	// A reopening, correction, exclusion or erasure may have been passed on by a related case, as the entry's Actor or
 	// Child shows. Otherwise it is a person's command, and is rebuilt after the switch.
 	switch entry.Kind {
 	case journal.Opened:
@@ -60,11 +63,13 @@ func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Co
 		}
 	}
 
-	// The engine's remaining entries are those that a decision makes by itself, as when a timer falls due.
+	// Any other entry with the engine as its actor needs no command: Decide writes it by itself, as when a timer
+	// expires.
 	//
-	// The move that a Notified entry called for is fired like a timer, although its actor is the parent. A child's
-	// opening has that actor too, but needs its command. So does an entry with a command id: package engine lets no
-	// caller act as the parent, but Decide accepts that for a move whose by list names the parent.
+	// Decide also makes a transition by itself when a notice from the parent case triggers it, although the actor is
+	// then the parent. Two other kinds of entry have the parent as their actor and do need a command: a child's
+	// opening, and an entry with a command id. Package engine never writes the second kind, but Decide accepts such a
+	// command if the transition allows the parent as its actor.
 	followsNotice := entry.Actor == journal.Parent && entry.Kind != journal.Opened && entry.Command == ""
 	if entry.Actor == journal.Engine || followsNotice {
 		return nil
@@ -72,8 +77,8 @@ func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Co
 
 	cmd := ordinaryCommandOf(entry)
 	if entry.Kind == journal.Opened && entry.Actor == journal.Applicant {
-		// In an applicant's opening, the decision itself sets the field that says it was filed online, and would refuse
-		// that field as input.
+		// Remove the field that marks the application as filed online. Decide sets that field itself when an applicant
+		// opens a case, and would refuse it as input.
 		cmd.Inputs = slices.DeleteFunc(cmd.Inputs, func(in journal.Input) bool {
 			field := m.Field(in.Name) // nil for the reason
 			return field != nil && field.IsOnline()
@@ -82,7 +87,8 @@ func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Co
 	return cmd
 }
 
-// ordinaryCommandOf rebuilds the command behind an opening, a move or a built-in command.
+// ordinaryCommandOf is the general case of [CommandOf]. It rebuilds the command that produced entry if that was an
+// opening, a transition or a built-in command such as a claim.
 func ordinaryCommandOf(entry *journal.Entry) *Command {
 	cmd := &Command{
 		ID:              entry.Command,
@@ -105,7 +111,8 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 		Classes:         entry.Classes,
 	}
 
-	// In an entry that confirms or declines a correction, these come from the request, not from its own command.
+	// In an entry that confirms or declines a correction, the values and documents come from the earlier request for
+	// the correction, so they were not part of this command.
 	if !journal.IsAnswerToRequest(entry.Event) {
 		cmd.Documents = entry.Documents
 		cmd.Unchanged = entry.Unchanged
@@ -121,12 +128,12 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 		}
 	}
 
-	// An incomplete opening records what the applicant has not brought in Opening.Lacks, and leaves Entry.Lacks empty,
-	// because it requests nothing yet.
+	// An opening records the documents that the applicant has not brought in Opening.Lacks. Its Entry.Lacks is empty,
+	// because nothing has been requested from the applicant yet.
 	if entry.Opening != nil && len(entry.Opening.Lacks) > 0 {
 		cmd.Lacks = entry.Opening.Lacks
 	}
-	if entry.Opening != nil { // the search used personal values, so a replay cannot repeat it
+	if entry.Opening != nil { // copied, because the search for similar cases used personal data and cannot be replayed
 		cmd.Similar = entry.Opening.Similar
 	}
 	if entry.Ruling != nil {
@@ -136,14 +143,15 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 		cmd.Inputs = append(cmd.Inputs, journal.Input{Name: procedure.NeedReason, Commitment: entry.Reason})
 	}
 
-	// Of the timer changes, only those of sla.Extend become amounts. The amounts of a correction were taken above, and
-	// the decision computes the other changes.
+	// Only sla.Extend changes come from the command's Amounts. The amounts of a correction were copied above, and
+	// Decide computes all other timer changes.
 	for i := range entry.TimerChanges {
 		if change := &entry.TimerChanges[i]; change.Kind == sla.Extend {
 			cmd.Amounts = append(cmd.Amounts, Amount{Timer: change.Timer, Limit: change.Added})
 		}
 	}
-	// The entry does not say whether the command named a child's unit, so a unit that a binding gave is always named.
+	// The entry does not say whether the original command chose the unit of a child case, so the rebuilt command names
+	// the unit to which the request was sent, if any.
 	for i := range entry.ChildRequests {
 		req := &entry.ChildRequests[i]
 		cmd.Units = append(cmd.Units, ChildUnit{Child: req.Name, Unit: req.BoundUnit()})
@@ -151,7 +159,8 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 	return cmd
 }
 
-// migrationCommandOf rebuilds the command behind a Migrated entry, except for the version that it leads to.
+// migrationCommandOf rebuilds, for an audit's replay, the command that migrated a case to another procedure version in
+// entry e. The caller must set Migration.To, because e only names that version.
 func migrationCommandOf(e *journal.Entry) *Command {
 	migration := cmp.Or(e.Migration, &journal.Migration{})
 	return &Command{
@@ -163,7 +172,8 @@ func migrationCommandOf(e *journal.Entry) *Command {
 	}
 }
 
-// childEndedCommand rebuilds the delivery behind a ChildEnded entry.
+// childEndedCommand rebuilds, for an audit's replay, the command that told case c that a child case had ended. e is the
+// ChildEnded entry that the command produced.
 func childEndedCommand(m *procedure.Machine, c *casefile.Case, e *journal.Entry) *Command {
 	end := &ChildEnd{
 		Case:       e.Child.ID,
@@ -177,7 +187,7 @@ func childEndedCommand(m *procedure.Machine, c *casefile.Case, e *journal.Entry)
 		Followed:   e.Child.Followed,
 		IsDeclined: e.Child.IsDeclined,
 	}
-	if e.Child.IsSteps { // a request of steps has the names of its case
+	if e.Child.IsSteps { // a child that performs the parent's steps uses the parent's field names
 		end.Data = e.Data
 		end.Documents = e.Documents
 	}
@@ -185,7 +195,8 @@ func childEndedCommand(m *procedure.Machine, c *casefile.Case, e *journal.Entry)
 	return &Command{Event: journal.EventChildEnded, End: end, Sender: sender, Unchanged: e.Unchanged}
 }
 
-// passedCommand rebuilds the delivery behind a correction that a relative passed on.
+// passedCommand rebuilds, for an audit's replay, the command by which a parent or child case passed corrected values on
+// to case c. e is the Corrected entry that the command produced.
 func passedCommand(m *procedure.Machine, c *casefile.Case, e *journal.Entry) *Command {
 	passed := &PassedCorrection{From: e.Child.ID, Seq: e.Child.Seq, Data: e.Data, Documents: e.Documents}
 	if isFromChild := e.Actor != journal.Parent; isFromChild {
@@ -194,7 +205,9 @@ func passedCommand(m *procedure.Machine, c *casefile.Case, e *journal.Entry) *Co
 	return &Command{Event: journal.EventCorrect, Passed: passed, Unchanged: e.Unchanged}
 }
 
-// asInChild returns the values that a child returned with an entry, under the child's field names.
+// asInChild returns the values that case c took from a child case in entry e, renamed from the parent's field names
+// back to the child's. A replay needs them in the form in which the child sent them. It returns nil if c has no such
+// child.
 func asInChild(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []journal.FieldValue {
 	child := c.Child(e.Child.ID)
 	if child == nil {
@@ -212,7 +225,8 @@ func asInChild(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []journ
 	return data
 }
 
-// notifiedCommand rebuilds the delivery of a parent's end, of a relative's reopening or of a child's reply.
+// notifiedCommand rebuilds, for an audit's replay, the message from a related case that entry e records: the parent has
+// ended, the parent or a child was reopened, or a child has replied to a notice from this case.
 func notifiedCommand(e *journal.Entry) *Command {
 	switch e.Event {
 	case journal.EventParentEnded, journal.EventParentReopened, journal.EventChildReopened:
@@ -221,8 +235,9 @@ func notifiedCommand(e *journal.Entry) *Command {
 	return &Command{Event: journal.EventChildNotified, Reply: &NoticeReply{Case: e.Child.ID, Event: e.Child.Event}}
 }
 
-// namedUnit returns a Command.Unit that leads to the same entry, whether or not the
-// original command named a unit.
+// namedUnit returns the Command.Unit that an audit's replay needs to reproduce entry e, or "" if it needs none. The
+// journal does not record whether the original command named a unit, so the replay always names the unit that got the
+// case. For a refused handover, it names the intended unit.
 func namedUnit(e *journal.Entry) string {
 	switch e.Kind {
 	case journal.RefusedByPolicy:

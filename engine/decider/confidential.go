@@ -11,22 +11,28 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// checkConfidential refuses an officer who is no reader of a confidential case.
+// checkConfidential refuses the command if the case is confidential and the actor is an officer who has no access to
+// it.
 func (d *env) checkConfidential() error {
-	isAdmission := d.cmd.Event == journal.EventAdmit && d.builtin() != nil // which has its own check
+	// Let through the command that gives an officer access (EventAdmit), because an auditor may send it without having
+	// access. authoriseAdmit checks the sender.
+	isAdmission := d.cmd.Event == journal.EventAdmit && d.builtin() != nil
 	if d.waive&WaiveBy != 0 || d.isOpenTo(d.cmd.Actor) || isAdmission {
 		return nil
 	}
 	return d.refuse(casefile.CodeNotYours, textConfidential)
 }
 
-// mayExclude reports whether an officer received the case or holds it. Once it has ended, any
-// reader may exclude.
+// mayExclude reports whether the given officer may bar somebody from a confidential case, such as a colleague whom a
+// complaint accuses. The caller must check that the officer has access to the case.
+//
+// While the case is open, only its assignee and the officers of the desk that received it may. An ended case has no
+// assignee, so any officer with access may.
 func (d *env) mayExclude(officer string) bool {
 	return journal.IsOfficer(officer) && (d.c.Ended() || d.isAssignee(officer) || d.received(officer))
 }
 
-// excludable returns the serving officers who are not excluded yet.
+// excludable returns the serving officers who are not yet barred from this confidential case.
 func (d *env) excludable() []string { return slices.DeleteFunc(d.view.People(), d.c.IsExcluded) }
 
 func (d *env) authoriseExclude(now time.Time) (string, error) {
@@ -41,7 +47,9 @@ func (d *env) excludeForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// exclude completes and emits the draft of an exclusion.
+// exclude bars d.cmd.Officer from a confidential case, by completing and emitting the draft entry e. If that officer is
+// assigned the case, the case returns to the unit's queue. The command is refused if it would bar the last officer who
+// has access and could do the current step.
 func (d *decider) exclude(e *journal.Entry) error {
 	e.Kind = journal.Excluded
 	e.Officer = d.cmd.Officer
@@ -49,7 +57,8 @@ func (d *decider) exclude(e *journal.Entry) error {
 	if !slices.Contains(d.excludable(), e.Officer) {
 		return d.refuse(casefile.CodeNeeds, textBadExcluded, casefile.OfficerName)
 	}
-	// A colleague of the officer who received the case may be the accused, and must not shut others out.
+	// At the receiving desk, only the officer who opened the case may exclude others. A colleague may be the accused,
+	// and must not be able to lock the others out.
 	author := cmp.Or(e.For, e.Actor)
 	if excludesOther := e.Officer != author; excludesOther && d.isColleagueOfOpener(author) {
 		return d.refuse(casefile.CodeNotYours, textOnlyOpenerExcludes)
@@ -58,15 +67,17 @@ func (d *decider) exclude(e *journal.Entry) error {
 		return err
 	}
 
-	// An excluded officer cannot go on holding the case, so it falls back to their unit.
 	if e.Assignee.Officer == e.Officer {
 		e.Assignee = e.Assignee.WithOfficer("")
 	}
 	return d.emit(e)
 }
 
-// takeExclusion closes a child case to an officer to whom its parent was closed. That may leave it without a
-// reader, until an auditor admits one.
+// takeExclusion bars d.cmd.Officer from a confidential child case, because the officer has been barred from its parent.
+// It does nothing if the case is not confidential or the officer is barred already.
+//
+// The bar cannot be refused, even if it leaves nobody with access to the child. An auditor must then give somebody
+// access.
 func (d *decider) takeExclusion(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, journal.EventExclude)
@@ -85,8 +96,9 @@ func (d *decider) takeExclusion(now time.Time) error {
 	return d.emit(e)
 }
 
-// isColleagueOfOpener reports whether an officer could have received the case, but another did who
-// may still read it. Any such colleague may be the accused, and must not shut the others out.
+// isColleagueOfOpener reports whether officer works at the desk that received this confidential case, but the case was
+// opened by another officer who still has access. Such a colleague may be the person whom the case accuses, and so is
+// not allowed to bar others from the case.
 func (d *env) isColleagueOfOpener(officer string) bool {
 	isOpener := slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: officer})
 	if isOpener || !d.received(officer) {
@@ -98,8 +110,11 @@ func (d *env) isColleagueOfOpener(officer string) bool {
 	})
 }
 
-// checkSomebodyIsLeft refuses to leave a confidential case with a holder of whose officers none can read it,
-// because nobody would find it there. excluding is who is about to be excluded, or "".
+// checkSomebodyIsLeft prevents a confidential case from getting stuck where nobody can see it. It returns a refusal if
+// the assignee's unit has officers in the assignee's role, but none of them would have access.
+//
+// It is called before the case is handed over, and before an officer is barred from the case. The excluding parameter
+// is the officer about to be barred, or "".
 func (d *env) checkSomebodyIsLeft(assignee journal.Assignee, excluding string) error {
 	if !d.m.Confidential {
 		return nil
@@ -112,14 +127,16 @@ func (d *env) checkSomebodyIsLeft(assignee journal.Assignee, excluding string) e
 		return nil
 	}
 
-	// If the holder has no reader already, an exclusion makes nothing worse.
+	// Allow an exclusion if none of the officers had access anyway, because it makes nothing worse.
 	if excluding != "" && !slices.ContainsFunc(officers, reads) {
 		return nil
 	}
 	return d.refuse(casefile.CodeNameTheUnit, textNobodyLeft)
 }
 
-// readsOnArrival reports whether an officer may read the case once it has reached the role and unit of h.
+// readsOnArrival reports whether officer will have access to the case once it is assigned to h. For a confidential
+// case, the officer must not be barred, and must either have access already or have had h's role in h's unit ever since
+// the case was opened.
 func (d *env) readsOnArrival(officer string, h journal.Assignee) bool {
 	if d.c.IsExcluded(officer) {
 		return false
@@ -127,8 +144,8 @@ func (d *env) readsOnArrival(officer string, h journal.Assignee) bool {
 	return d.isOpenTo(officer) || d.hasHadSinceOpening(officer, casefile.RoleUnit{Role: h.Role, Unit: h.Unit})
 }
 
-// secondReaders returns the readers of a confidential case, except the one who asked for a correction and the one in
-// whose name they asked.
+// secondReaders returns the officers who can confirm the given correction in a confidential case. They are all the
+// officers with access, except the requester and anybody on whose behalf the requester acted.
 func (d *env) secondReaders(asked *journal.Correction) []string {
 	return slices.DeleteFunc(d.readers(), asked.IsBy)
 }

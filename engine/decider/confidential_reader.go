@@ -13,14 +13,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// A case of a confidential procedure is open only to its readers, whom its journal names. They are the
-// officers who had had the role since the opening when the case reached their unit, and those who were
-// admitted. Each is a reader while they keep that role and are not excluded. So a later change of the
-// organisation can remove a reader, but never adds one. Rank gives nothing, and neither does standing in for
-// a reader.
+// This file decides who has access to a case of a confidential procedure. Those officers are the case's readers, and
+// its journal names them.
+//
+// When the case reaches a unit, the officers who have had the step's role there ever since the case was opened become
+// readers. Other officers must be admitted explicitly. A reader keeps access until they lose the role or are excluded
+// (barred from the case). A change to the organisation can therefore remove a reader, but never add one. Being a head
+// or a reader's substitute gives no access.
 
-// Readers returns the ids of the officers who may read a confidential case at the given time, sorted. It
-// returns nil if the case is not confidential or not opened.
+// Readers returns the sorted ids of the officers who have access to the confidential case c at the time now. It returns
+// nil if c is not confidential or has not been opened.
 func Readers(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, now time.Time) []string {
 	if !m.Confidential || !c.Started() {
 		return nil
@@ -30,7 +32,8 @@ func Readers(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case,
 	return d.readers()
 }
 
-// MayAdmit reports whether a person may give [journal.EventAdmit] at the given time.
+// MayAdmit reports whether person may now give another officer access to the confidential case c. Any officer who has
+// access may. An auditor may if nobody with access is available; see [journal.EventAdmit] for the details.
 func MayAdmit(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, person string, now time.Time) bool {
 	at := calendar.Later(now, c.At)
 	d := env{m: m, org: org, c: c, cmd: &Command{Actor: person}}
@@ -38,13 +41,16 @@ func MayAdmit(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case
 	return d.mayAdmit(person, at)
 }
 
-// readers returns the ids of the officers who may read the case under the current view of the organisation.
+// readers returns the ids of the officers who have access to the case, as of d.view.
 func (d *env) readers() []string {
 	return slices.DeleteFunc(d.view.People(), func(person string) bool { return !d.isOpenTo(person) })
 }
 
-// isOpenTo reports whether confidentiality lets a person know of the case in their own right. It restricts only
-// officers, and only once the case is opened.
+// isOpenTo reports whether the rules of confidentiality give person access to the case. In a confidential case, an
+// officer must have been granted access, must have kept the role for which it was granted, and must not be barred.
+//
+// These rules restrict only officers, so the result is true for any other actor, such as the applicant. It is also true
+// if the case is not confidential or not yet opened.
 func (d *env) isOpenTo(person string) bool {
 	if !d.m.Confidential || !d.c.Started() || !journal.IsOfficer(person) {
 		return true
@@ -55,13 +61,15 @@ func (d *env) isOpenTo(person string) bool {
 	return slices.ContainsFunc(d.c.Fold.Grants, func(g casefile.Grant) bool { return g.Officer == person && d.isKept(g) })
 }
 
-// isShutOut reports whether an officer may not work on the case even in the name of a reader.
+// isShutOut reports whether officer is barred from the case or has no access to it. Such an officer may not work on a
+// confidential case, even as the substitute of somebody who has access.
 func (d *env) isShutOut(officer string) bool {
 	return d.c.IsExcluded(officer) || !d.isOpenTo(officer)
 }
 
-// hasHadSinceOpening reports whether an officer has had a post ever since the case was opened. At that time it
-// may have been in a unit which the post's unit has succeeded.
+// hasHadSinceOpening reports whether officer has had the role post.Role in post.Unit without a break since the case was
+// opened. Time in a dissolved unit that post.Unit has succeeded counts too. A confidential case requires this before it
+// gives access automatically, so that nobody gains access by being appointed later.
 func (d *env) hasHadSinceOpening(officer string, post casefile.RoleUnit) bool {
 	atOpening := d.org.At(d.c.Opened)
 	return slices.ContainsFunc(atOpening.BoundUnits(d.m.Name, post.Role), func(unit string) bool {
@@ -73,17 +81,19 @@ func (d *env) hasHadSinceOpening(officer string, post casefile.RoleUnit) bool {
 	})
 }
 
-// hasPost reports whether an officer has the role of a post in its unit, or in a successor.
+// hasPost reports whether officer has the role post.Role in post.Unit or, if that unit was dissolved, in a unit that
+// succeeded it.
 func hasPost(org *organisation.View, officer string, post casefile.RoleUnit) bool {
 	has := func(unit string) bool { return org.HasRole(officer, unit, post.Role) }
 	return has(post.Unit) || slices.ContainsFunc(org.Successors(post.Unit), has)
 }
 
-// isKept reports whether a reader has had their role without a break, from the grant until the current view. The
-// role alone is not enough: an id that has left and is entered again may be somebody else's.
+// isKept reports whether g, a grant of access to a confidential case, is still valid. The officer must have had the
+// role in g without a break since g.Since. Checking only the present role is not enough, because an officer id that was
+// removed and added again may belong to somebody else.
 func (d *env) isKept(g casefile.Grant) bool {
 	for recorded := d.org.NextChange(g.Since); !recorded.IsZero(); recorded = d.configLogRecordAfter(recorded) {
-		then := d.org.At(recorded.Add(calendar.Tick)) // a record applies only after its own instant
+		then := d.org.At(recorded.Add(calendar.Tick)) // a configuration change applies only after its own timestamp
 		if then.Position() > d.view.Position() {
 			break
 		}
@@ -94,7 +104,9 @@ func (d *env) isKept(g casefile.Grant) bool {
 	return true
 }
 
-// nameReaders adds to the draft of a confidential case the officers whom it makes readers.
+// nameReaders sets e.Readers to the officers who gain access to a confidential case through the draft entry e. Access
+// is granted when the case is opened, when an officer is admitted, and when the case changes state or is forwarded.
+// emit calls nameReaders for every entry of a confidential case.
 func (d *env) nameReaders(e *journal.Entry) {
 	e.Readers = nil
 	switch {
@@ -107,8 +119,9 @@ func (d *env) nameReaders(e *journal.Entry) {
 	}
 }
 
-// nameFirstReaders adds to an opening everybody in the posts in which the case is opened, and in the post of its
-// first holder, unless they are excluded.
+// nameFirstReaders records in e, the opening of a confidential case, who has access from the start: all officers with
+// the unit and role in which the case is opened, and all officers with the unit and role of its first assignee. Barred
+// officers are left out.
 func (d *env) nameFirstReaders(e *journal.Entry) {
 	posts := slices.Concat(
 		casefile.OpeningPosts(d.m, d.view, e.Actor),
@@ -121,14 +134,19 @@ func (d *env) nameFirstReaders(e *journal.Entry) {
 		}
 	}
 
-	// A substitute who opens the case has entered everything, and must print the receipt.
+	// An officer may open the case as a substitute for a colleague (e.For). The substitute gets access too, because
+	// they have entered all the case's data and must print the receipt.
 	if journal.IsOfficer(e.For) {
 		d.addReaders(e, d.asReader(e.Actor)...)
 	}
 }
 
-// nameReadersOfAssignee adds to the draft the officers in the post of its holder who are not named yet. Whoever got
-// that post after the opening is left out, because a change of the organisation must never add a reader.
+// nameReadersOfAssignee gives access to the officers who receive a confidential case when the draft entry e hands it
+// on. It adds to e.Readers the officers who have the new assignee's role in the new assignee's unit, skipping grants
+// that are already recorded.
+//
+// Officers who got the role after the case was opened are left out, because a change to the organisation must never
+// give access.
 func (d *env) nameReadersOfAssignee(e *journal.Entry) {
 	post := casefile.RoleUnit{Role: e.Assignee.Role, Unit: e.Assignee.Unit}
 	for _, officer := range d.view.OfficersInRole(post.Unit, post.Role) {
@@ -140,7 +158,7 @@ func (d *env) nameReadersOfAssignee(e *journal.Entry) {
 	}
 }
 
-// addReaders adds readers to the draft, except those that it has already and officers who are excluded.
+// addReaders appends readers to e.Readers, skipping duplicates and officers who are barred from the case.
 func (d *env) addReaders(e *journal.Entry, readers ...journal.Reader) {
 	for _, reader := range readers {
 		if !d.c.IsExcluded(reader.Officer) && !slices.Contains(e.Readers, reader) {
@@ -149,7 +167,9 @@ func (d *env) addReaders(e *journal.Entry, readers ...journal.Reader) {
 	}
 }
 
-// servesProcedure reports whether a role or rank in a unit gives its holder a role of the procedure.
+// servesProcedure reports whether officers with the given role in the given unit take part in the case's procedure.
+// That is so if the procedure has that role and it is bound to the unit. A procedure's role of the form "rank@body"
+// also matches its rank alone.
 func (d *env) servesProcedure(held, unit string) bool {
 	return slices.ContainsFunc(d.m.Roles, func(role procedure.Named) bool {
 		rank, _ := procedure.SplitRole(role.Name)
@@ -158,8 +178,12 @@ func (d *env) servesProcedure(held, unit string) bool {
 	})
 }
 
-// asReader returns the posts to which an officer's admission is tied: those with a role of the procedure or,
-// if they have none, all in which they work on cases.
+// asReader returns the grants to record when an officer is given access to a confidential case. A grant is tied to a
+// role, and lapses when the officer loses that role. There is one grant for each of the officer's roles in the
+// procedure.
+//
+// If the officer has no role in the procedure, their other roles in handling cases are used instead. If there are none,
+// the result is empty and the officer cannot be given access.
 func (d *env) asReader(officer string) []journal.Reader {
 	var inProcedure, others []journal.Reader
 	for _, unit := range d.view.Units() {
@@ -170,7 +194,7 @@ func (d *env) asReader(officer string) []journal.Reader {
 
 			for _, role := range member.Roles {
 				switch {
-				case organisation.IsBuiltInRole(role): // such as auditor, which does no work on cases
+				case organisation.IsBuiltInRole(role): // such as auditor; these roles do no work on cases
 				case d.servesProcedure(role, unit.ID):
 					inProcedure = append(inProcedure, journal.Reader{Officer: officer, Role: role, Unit: unit.ID})
 				default:
@@ -180,16 +204,17 @@ func (d *env) asReader(officer string) []journal.Reader {
 		}
 	}
 
-	// A reader keeps access while they keep any one of these posts. So the others are left out if possible, or an
-	// officer who left the procedure would go on reading through an unrelated post. But an officer who has no role in
-	// the procedure can still be admitted, or open the case as a substitute, and needs some other post to be tied to.
+	// Prefer the roles in the procedure, because otherwise an officer who left the procedure would keep access through
+	// an unrelated role. But an officer with no such role can still be admitted, or open the case as a substitute, and
+	// the grant then needs another role.
 	if len(inProcedure) > 0 {
 		return inProcedure
 	}
 	return others
 }
 
-// mayAdmit reports whether a person is a reader, or an auditor while no reader can act.
+// mayAdmit reports whether person may give another officer access to a confidential case. Any officer who has access
+// may. An auditor may if nobody with access is left, or if the case is open and everybody with access is on leave.
 func (d *env) mayAdmit(person string, now time.Time) bool {
 	hasReaders := d.m.Confidential && d.c.Started()
 	if !hasReaders || !journal.IsOfficer(person) || d.c.IsExcluded(person) {
@@ -199,13 +224,18 @@ func (d *env) mayAdmit(person string, now time.Time) bool {
 		return true
 	}
 
-	// Leave counts only while the case is open; see EventAdmit.
+	// An auditor may step in only if no officer with access can act. Once the case has ended, an officer on leave still
+	// counts as able to act.
 	canAct := func(reader string) bool { return d.c.Ended() || d.view.AwayUntil(reader, now).IsZero() }
 	return d.isAuditor(person) && !slices.ContainsFunc(d.readers(), canAct)
 }
 
-// isAuditor reports whether a person is an auditor as [journal.EventAdmit] requires. The register does not name those of
-// other districts, so for "district:id" it only checks that another district audits this one.
+// isAuditor reports whether person is an auditor who may give an officer access to this confidential case. An auditor
+// of this district must have had that role since the case was opened, so that nobody can be appointed just to get
+// access. A newer auditor must use the command line.
+//
+// An auditor of another district is written "district:id". This district has no list of those auditors, so isAuditor
+// only checks that another district audits this one. The caller must have checked the person's role there.
 func (d *env) isAuditor(person string) bool {
 	isOfOtherDistrict := func(id string) bool { return strings.Contains(id, ":") }
 	if isOfOtherDistrict(person) {
@@ -218,7 +248,8 @@ func (d *env) isAuditor(person string) bool {
 		})
 	}
 
-	// An administrator could appoint an auditor just to get at this case, so the post must date from its opening.
+	// Require the role to date from the opening, because otherwise an administrator could appoint an auditor just to
+	// get access to this case.
 	atOpening := d.org.At(d.c.Opened)
 	return slices.ContainsFunc(atOpening.Units(), func(unit organisation.Unit) bool {
 		post := casefile.Grant{Reader: journal.Reader{Officer: person, Role: organisation.Auditor, Unit: unit.ID}, Since: d.c.Opened}
@@ -226,8 +257,8 @@ func (d *env) isAuditor(person string) bool {
 	})
 }
 
-// admissible returns the officers whom the actor can admit: those who are no readers yet, are not excluded, and have
-// a post to which the admission can be tied. Nobody admits themselves.
+// admissible returns the officers whom the actor can give access to a confidential case. They are the officers who have
+// no access yet, are not barred, and have a role in handling cases. The actor is never included.
 func (d *env) admissible() []string {
 	return slices.DeleteFunc(d.view.People(), func(officer string) bool {
 		if officer == d.cmd.Actor || d.c.IsExcluded(officer) {
@@ -237,7 +268,9 @@ func (d *env) admissible() []string {
 	})
 }
 
-// authoriseAdmit checks that the actor may admit a reader. Nobody does so in another's name.
+// authoriseAdmit returns a refusal unless the actor may give another officer access to this confidential case, and
+// there is an officer to admit. The string result (on whose behalf the actor acts) is always "", because this cannot be
+// done on anybody's behalf.
 func (d *env) authoriseAdmit(now time.Time) (string, error) {
 	switch {
 	case !d.m.Confidential:
@@ -250,13 +283,16 @@ func (d *env) authoriseAdmit(now time.Time) (string, error) {
 	return "", nil
 }
 
-// admitForm puts the choice of the officer at the top of the form. refused is the refusal of the actor, or nil.
+// admitForm builds o, the form for giving an officer access to a confidential case. It adds a field at the top that
+// selects the officer. The refused parameter says why the actor may not use the form, or is nil, and is returned
+// unchanged.
 func (d *env) admitForm(o *Option, refused error, _ time.Time) error {
 	o.Fields = slices.Insert(o.Fields, 0, d.officerField(labelAdmitted, d.admissible()))
 	return refused
 }
 
-// admit completes and emits the draft of an admission.
+// admit gives d.cmd.Officer access to a confidential case, by completing and emitting the draft entry e. It returns a
+// refusal if that officer cannot be admitted; see admissible.
 func (d *decider) admit(e *journal.Entry) error {
 	e.Kind = journal.Admitted
 	e.Officer = d.cmd.Officer

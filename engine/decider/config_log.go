@@ -13,23 +13,27 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// followConfigLog takes the case through the records that the district's register has gained from the case's last
-// entry until before now. Timers fire in between, so that the journal is the same whenever this is done.
+// followConfigLog brings the case up to date with the changes to the district's configuration, such as a corrected
+// calendar or a dissolved unit, that were recorded between the case's last entry and now. It applies the changes in
+// order, and fires the timers that fall due between them. The journal is therefore the same no matter when the case
+// catches up.
 func (d *decider) followConfigLog(now time.Time) error {
-	// Only DecideIn and its like supply the calendars. A case that is not opened has no entry to catch up from.
+	// d.calendars is nil under Decide, which ignores configuration changes. A case that is not yet opened has nothing
+	// to catch up with.
 	if d.calendars == nil || !d.c.Started() {
 		return nil
 	}
 
-	isWakeValid := false // while true, firing timers before Wake would find nothing
+	isWakeValid := false // true while d.out.Wake is known to be the time of the next alarm
 	for recorded := d.org.NextChange(d.c.At); !recorded.IsZero(); recorded = d.configLogRecordAfter(recorded) {
 		if !recorded.Before(now) || !d.followsConfigLog() {
 			break
 		}
-		at := recorded.Add(calendar.Tick) // a record applies only after its own instant
+		at := recorded.Add(calendar.Tick) // a configuration change applies only after its own timestamp
 
-		// The timers that fall due up to the record fire first. Many records leave the case as it is, so the search is
-		// repeated only if the previous record has changed the case, or Wake has come. A zero Wake means no alarm.
+		// First fire the timers that are due by the time of the change. Many changes do not affect the case, so search
+		// for alarms again only if the previous change did, or Wake has been reached. A zero Wake means that there is
+		// no alarm.
 		isTimerDue := !d.out.Wake.IsZero() && !d.out.Wake.After(at)
 		if !isWakeValid || isTimerDue {
 			if err := d.fireTimers(at); err != nil {
@@ -38,7 +42,8 @@ func (d *decider) followConfigLog(now time.Time) error {
 			isWakeValid = true
 		}
 
-		// An ended case has no holder and no running timer, but a corrected calendar may excuse its late work.
+		// An ended case has no assignee and no running timer, but a corrected calendar may show that its late work was
+		// on time.
 		if d.c.Ended() {
 			if err := d.correctEndedCase(recorded); err != nil {
 				return err
@@ -58,18 +63,22 @@ func (d *decider) followConfigLog(now time.Time) error {
 	return nil
 }
 
-// configLogRecordAfter returns the time of the first record of the register after the given time, or zero.
+// configLogRecordAfter returns the time of the first change to the district's configuration strictly after recorded, or
+// zero if there is none.
 func (d *env) configLogRecordAfter(recorded time.Time) time.Time {
 	return d.org.NextChange(recorded.Add(calendar.Tick))
 }
 
-// followsConfigLog reports whether a record of the register can still affect the case.
+// followsConfigLog reports whether a configuration change can still affect the case. An ended case is affected only if
+// some of its work was late, which a corrected calendar might excuse.
 func (d *env) followsConfigLog() bool {
 	return !d.c.Ended() || d.c.HasLateWork()
 }
 
-// applyConfigLogChange writes an entry if the register at the given instant gives the case another calendar or another
-// holder. With another calendar, the decider switches to it, and further entries lift the deadlines that it refutes.
+// applyConfigLogChange updates an open case to the district's configuration as of the given time, and reports whether
+// it wrote any entries. If a reorganisation has changed the assignee, it records the new assignee. If the calendar has
+// changed, it sets d.cal to the new calendar, recomputes the due dates, and retracts the missed deadlines that the new
+// calendar has moved.
 func (d *decider) applyConfigLogChange(at time.Time) (changed bool, err error) {
 	d.setView(at)
 	cal := d.calendars.CalendarAt(at)
@@ -83,8 +92,9 @@ func (d *decider) applyConfigLogChange(at time.Time) (changed bool, err error) {
 		return false, nil
 	}
 
-	// The case was counted under the decider's calendar, unless a reopening has restored an earlier one. The former
-	// calendar only tells which days have changed for late work, so the decider's stands in if it cannot be found.
+	// former is the calendar under which the case's dates were computed. That is d.cal, unless reopening the case has
+	// restored an earlier version. It is needed only to find out whether the changed days affect work that ended late,
+	// so d.cal will do if the earlier version cannot be found.
 	former := d.cal
 	if former.Version() != d.c.Calendar {
 		former = cmp.Or(d.calendars.Calendar(d.c.Calendar), former)
@@ -97,15 +107,16 @@ func (d *decider) applyConfigLogChange(at time.Time) (changed bool, err error) {
 		return true, d.emit(e)
 	}
 
-	e.Kind = journal.Recomputed // this entry also records a new holder, so no Reorganised entry is needed
+	e.Kind = journal.Recomputed // this entry also records the new assignee, so no Reorganised entry is needed
 	if err := d.recomputeTimers(e, former); err != nil {
 		return false, err
 	}
 	return true, d.retractCorrected()
 }
 
-// IsBehindConfigLog reports whether the register, as of now, has a change that the case has yet to record: another
-// calendar or holder of an open case, or a later due date for the late work of an ended one.
+// IsBehindConfigLog reports whether the district's configuration log, as of now, contains a change that case c has yet
+// to record. For an open case, that is a new calendar or a reorganisation that changes the assignee. For an ended case,
+// it is a calendar correction that postpones the due date of late work. [DecideIn] brings such a case up to date.
 func IsBehindConfigLog(calendars casefile.Calendars, org *organisation.Timeline, c *casefile.Case, now time.Time) bool {
 	d := env{calendars: calendars, org: org, c: c}
 	if c.Ended() {
@@ -118,9 +129,9 @@ func IsBehindConfigLog(calendars casefile.Calendars, org *organisation.Timeline,
 	return hasNewCalendar || d.reorganisedAssignee() != c.Assignee
 }
 
-// reorganisedAssignee returns the holder under the current view of the organisation. A
-// successor takes over from a dissolved unit, and a case returns to its unit's pool if
-// its officer lost the role.
+// reorganisedAssignee returns who should be assigned the case given the organisation in d.view. If the assigned unit
+// was dissolved, a successor unit takes over. If the assigned officer no longer has the role, the case returns to the
+// unit's queue. Otherwise the result is the current assignee.
 func (d *env) reorganisedAssignee() journal.Assignee {
 	assignee := d.c.Assignee
 	if successors := d.view.Successors(assignee.Unit); len(successors) > 0 {
@@ -134,9 +145,9 @@ func (d *env) reorganisedAssignee() journal.Assignee {
 	return assignee
 }
 
-// pickSuccessor chooses which successor of a dissolved unit gets the case: the one where
-// its officer now has the role, else the first that is bound to the role, else the
-// first.
+// pickSuccessor returns which of successors takes over the case from its dissolved unit. It prefers the unit in which
+// the assigned officer now has the step's role, then the first unit that is bound to that role, and otherwise returns
+// successors[0].
 func (d *env) pickSuccessor(successors []string) string {
 	assignee := d.c.Assignee
 	for _, unit := range successors {
@@ -153,8 +164,9 @@ func (d *env) pickSuccessor(successors []string) string {
 	return successors[0]
 }
 
-// recomputeTimers recounts the running limits and the late work under the calendar that has replaced
-// former, and emits the draft.
+// recomputeTimers recalculates the case's due dates after the district's calendar has changed from former to d.cal. It
+// adds the new dates of the active timers, of a suspension, and of work that ended late to the draft entry e, and emits
+// e.
 func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) error {
 	e.Event = journal.EventRecompute
 	d.setFacts(nil, "", e.At)
@@ -164,7 +176,8 @@ func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) e
 		}
 	}
 
-	// A suspension may have a limit, at which the case resumes by itself. That is no timer, so the loop missed it.
+	// A suspension may have a time limit, after which the case resumes by itself. That limit is not a timer, so the
+	// loop above did not cover it.
 	if d.c.Suspended() {
 		e.Suspension = d.c.Suspension
 		due, err := d.counter().LimitDue(e.Suspension.Limit, e.Suspension.Since, nil)
@@ -182,16 +195,17 @@ func (d *decider) recomputeTimers(e *journal.Entry, former *calendar.Calendar) e
 	return d.emit(e)
 }
 
-// recomputeTimer adds the change of an active timer under the corrected calendar.
+// recomputeTimer recalculates the dates of an active timer after the district's calendar has changed, and appends the
+// resulting timer change to draft.
 func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 	dates, err := d.recalculate(timer, d.c.State)
 	if err != nil {
 		return err
 	}
 
-	// The field of an "until" limit may hold a date that is not in effect: a correction does not postpone a limit that
-	// has expired, and a date that is set during a suspension waits for the resumption. recount has read that date, but
-	// a change of the calendar must not put it into effect.
+	// An "until" limit ends on the date in a field, and recalculate has just read that field. But the field may hold a
+	// date that is not in effect: a correction does not postpone an expired limit, and a date set during a suspension
+	// waits for the resumption. A calendar change must not put such a date into effect.
 	if timer.Limit.Until != "" && (timer.Expired || timer.Paused()) {
 		dates.Due, err = d.passedDateDue(timer)
 		if err != nil {
@@ -208,22 +222,26 @@ func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 		Due:       dates.Due,
 		Target:    dates.Target,
 	}
-	// The first due date of a declared timer belongs to its first run, whereas each visit has one of its own.
-	// Timer.Apply takes the new date over only in run 1, which is enough, because lateness is not judged by a visit's
-	// first due date.
-	// A later visit must record it all the same, because it is part of the hashed entry that an audit compares.
+	// FirstDue is the original due date, and each start of a timer begins a new run. A case timer's FirstDue comes from
+	// its first run, so a later run leaves it alone.
+	//
+	// The step timer has a FirstDue in every run. Timer.Apply ignores the new date after run 1, which is harmless,
+	// because a step's lateness is not judged by FirstDue. The change must still carry the date, because an audit
+	// compares the entry's hash.
 	if timer.Run == 1 || timer.Name == sla.StepTimer {
 		change.FirstDue = dates.First
 	}
 
-	// A timer stays expired after an extension whose own due date had passed too. If the corrected calendar puts that
-	// date in the future, the timer runs again. An expiry of the present limit is left to retractCorrected instead.
+	// DueAhead makes an expired timer run again. It is for a timer that expired and was then extended, but only to a
+	// date that had already passed. The new calendar may put that date in the future. If the journal records the expiry
+	// of the current limit itself (HasOwnExpiry), retractCorrected undoes that expiry instead.
 	change.DueAhead = timer.Expired && calendar.IsLater(dates.Due, draft.At) && !d.c.Fold.HasOwnExpiry(timer)
 	draft.TimerChanges = append(draft.TimerChanges, change)
 	return nil
 }
 
-// retractCorrected lifts the expiries and missed targets that a corrected calendar or time of receipt refutes.
+// retractCorrected is called after a corrected calendar or time of receipt has moved the case's due dates. It writes an
+// entry to retract each recorded expiry or missed target that no longer holds; see isRefuted.
 func (d *decider) retractCorrected() error {
 	for i := 0; i < len(d.c.Fold.Deadlines); {
 		passed := &d.c.Fold.Deadlines[i]
@@ -236,7 +254,7 @@ func (d *decider) retractCorrected() error {
 			continue
 		}
 
-		// Lifting removes the deadline from the list, so the next one moves up to i.
+		// Retracting removes the deadline from the list, so i is then the index of the next deadline.
 		if err := d.retractDeadline(passed); err != nil {
 			return err
 		}
@@ -244,14 +262,17 @@ func (d *decider) retractCorrected() error {
 	return nil
 }
 
-// isRefuted reports whether a deadline that was recorded as passed no longer holds. For a running limit it is enough
-// that the due date has moved later: if the new one has passed too, its timer records it again.
+// isRefuted reports whether a deadline that the journal records as missed must be retracted, now that a corrected
+// calendar or time of receipt has moved the due dates. For finished work, that is so if the work is no longer late. For
+// a running timer, it is enough that the deadline has moved later: if the new date has passed too, the timer expires
+// again.
 func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 	timer := d.c.Timer(passed.Timer)
 
-	// Work that has ended late has been recounted already, so its due date tells whether it still is late. That work is
-	// a past limit, which a new run, an extension or a new date has replaced, or else the latest run if it has stopped.
-	// The test for nil is a safeguard, because Apply accepts a deadline only for a timer that the case has.
+	// For finished work, the due date has been recalculated already, so EndedLate gives the answer. The work is
+	// finished if its limit has been replaced (by a restart, an extension or a new date), or if the timer has stopped
+	// in the same run. The nil check is a safeguard: casefile.Apply accepts a deadline only for a timer that the case
+	// has.
 	if timer != nil && passed.IsOverdue() {
 		if past := timer.PastLimitOf(passed.Run, passed.Seq); past != nil {
 			return !past.EndedLate(), nil
@@ -260,7 +281,7 @@ func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 			return !timer.EndedLate(), nil
 		}
 	}
-	// Any other deadline of a run that is over, such as a missed target, is not counted again and stands.
+	// Any other deadline of a finished run, such as a missed target, is not recalculated and stays on record.
 	if !timer.IsInRun(passed.Run) {
 		return false, nil
 	}
@@ -269,15 +290,17 @@ func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	// A deadline that is left without a date has not passed. For example, the recounted limit had time left when
-	// it was paused, or it ends beyond the calendar.
+	// A deadline that no longer has a date has not passed. For example, the recalculated limit had time left when it
+	// was paused, or it ends beyond the calendar.
 	if due.IsZero() {
 		return true, nil
 	}
 	return due.After(passed.Due), nil
 }
 
-// correctedDeadline returns when a passed deadline of a running timer falls under the corrected calendar.
+// correctedDeadline recalculates a deadline of the running timer t that the journal records as passed. It is called
+// after the calendar or the time of receipt has been corrected. Only due dates and targets move; a warning keeps its
+// recorded time. The result is zero if the deadline no longer has a date, as when t was paused with time left.
 func (d *decider) correctedDeadline(passed *casefile.PassedDeadline, t *sla.Timer) (time.Time, error) {
 	switch {
 	case passed.Kind == journal.TargetMissed:
@@ -285,9 +308,9 @@ func (d *decider) correctedDeadline(passed *casefile.PassedDeadline, t *sla.Time
 	case passed.Kind != journal.Expired: // a warning
 		return passed.Due, nil
 	case passed.IsOverdue() && t.Name == sla.StepTimer && t.Due.After(passed.Due) && !d.isBeforeEdition6():
-		return t.Due, nil // a later receipt may have raised the very limit that expired; see refitRest
+		return t.Due, nil // a later time of receipt may have lengthened the limit that expired; see refitRest
 	case passed.Limit.Until == "":
-		// Count the limit that expired, because the timer may have been extended since.
+		// Recalculate the limit that expired, not t.Limit, because the timer may have been extended since.
 		return d.counter().LimitDue(passed.Limit, t.Started, t.Pauses)
 	case t.PastLimitOf(passed.Run, passed.Seq) == nil:
 		return t.Due, nil

@@ -13,32 +13,41 @@ import (
 
 // This file decides how a correction is requested, confirmed and declined.
 //
-// A mistake that cannot be taken back needs a correction: a new entry with a reason, which is never
-// backdated. Most need a second person. The request is an entry that changes nothing and stops no timer, and the
-// case keeps it as [casefile.Case.Pending]. A head ([Confirmers]) confirms or declines it, and the
-// correction is checked again then. Only a corrected time of receipt clears a recorded expiry. No correction
-// triggers an automatic move, and none can be taken back.
+// A correction puts right a mistake that cannot simply be taken back. It is a new entry with a reason, and is never
+// backdated. There are four kinds: correcting values, voiding the case, reopening it, and correcting its time of
+// receipt.
+//
+// Most corrections need a second person. They begin with a request, an entry that changes nothing and stops no timer,
+// and that the case keeps as [casefile.Case.Pending]. A head (see [Confirmers]) confirms or declines the request, and
+// the correction is checked again at confirmation.
+//
+// Only a corrected time of receipt clears a recorded expiry. A correction must not trigger an automatic transition, and
+// cannot be taken back.
 
-// correctionRule is all that sets one kind of correction apart from the others.
+// A correctionRule holds the behaviour that is specific to one kind of correction: correcting values, voiding a case,
+// reopening it, or correcting its time of receipt. The steps of requesting and confirming a correction are shared. See
+// ruleOf.
 type correctionRule struct {
-	kind journal.Kind // of the entry that carries it out
-	// check returns why the case, as it is now, admits no such correction, or a zero text.
+	kind journal.Kind // the kind of the entry that carries out the correction
+	// check returns why c does not allow this correction now, or a zero text if it does.
 	check func(c *casefile.Case) i18n.Text
-	// mayAsk reports whether an officer may ask for it in their own right.
+	// mayAsk reports whether officer may request the correction, not counting substitution for a colleague.
 	mayAsk func(d *env, officer string) bool
-	// needs lists the values and documents that it accepts besides the reason. It may be nil.
+	// needs returns the values and documents that the correction accepts besides the reason. It may be nil.
 	needs func(m *procedure.Machine, c *casefile.Case) []procedure.Need
-	// fields lists the form's fields for Command.Stated, Command.DuplicateOf and Command.Amounts. It may be nil.
+	// fields returns the form fields for Command.Stated, Command.DuplicateOf and Command.Amounts. It may be nil.
 	fields func(d *env, now time.Time) []Field
-	// isMinor reports whether the draft needs no confirmation. If it is nil, all do.
+	// isMinor reports whether the drafted correction e can take effect without a head's confirmation. If isMinor is
+	// nil, confirmation is always needed.
 	isMinor func(d *env, e *journal.Entry) bool
-	// take checks the draft, completes it and emits it. It runs on a copy of the case when the
-	// correction is previewed or requested, and again when it is confirmed, so it must read the
-	// input from the draft and never from the command.
+	// take checks, completes and emits the draft entry e. It runs on a copy of the case when the correction is
+	// previewed or requested, and again when it is confirmed. It must therefore read its input from e, never from the
+	// command.
 	take func(d *decider, e *journal.Entry) error
 }
 
-// ruleOf returns the rule of an event that asks for a correction, or a zero rule for any other event.
+// ruleOf returns the checks and actions for the kind of correction that event requests. It returns a zero
+// correctionRule if event does not request a correction.
 func ruleOf(event string) correctionRule {
 	switch event {
 	case journal.EventCorrect:
@@ -84,8 +93,8 @@ func ruleOf(event string) correctionRule {
 	return correctionRule{}
 }
 
-// correctionOptions lists the corrections that a case admits, after the answers to the one that
-// is pending.
+// correctionOptions returns the corrections that case c allows now, such as voiding or reopening it, regardless of who
+// asks. If a correction is awaiting approval, the list begins with the options to confirm and to decline it.
 func correctionOptions(m *procedure.Machine, c *casefile.Case) []Option {
 	if !c.Started() {
 		return nil
@@ -101,8 +110,8 @@ func correctionOptions(m *procedure.Machine, c *casefile.Case) []Option {
 		if !journal.AsksForCorrection(event) {
 			continue
 		}
-		// If the case has nothing that an officer could correct, the form of EventCorrect would ask for nothing but a
-		// reason, so it is not offered. A child may have only fields that are reserved for its parent; see copyValue.
+		// Do not offer EventCorrect if there is nothing that an officer could correct, because its form would ask only
+		// for a reason. For example, all fields of a child case may be reserved for its parent; see copyValue.
 		if event == journal.EventCorrect && !hasOwnValues(m, c) && !hasCorrectableExtension(m, c) {
 			continue
 		}
@@ -117,8 +126,8 @@ func correctionOptions(m *procedure.Machine, c *casefile.Case) []Option {
 	return options
 }
 
-// hasOwnValues reports whether a case has anything that an officer could replace. A child may have only what its
-// parent gave it.
+// hasOwnValues reports whether c has a value or document that an officer could correct. A child case, for example, may
+// have none, because all its fields may be reserved for its parent.
 func hasOwnValues(m *procedure.Machine, c *casefile.Case) bool {
 	return slices.ContainsFunc(correctNeeds(m, c), func(need procedure.Need) bool {
 		field := m.Field(need.Name) // nil for a document
@@ -126,7 +135,8 @@ func hasOwnValues(m *procedure.Machine, c *casefile.Case) bool {
 	})
 }
 
-// allNeeds returns the rule's needs, followed by the reason.
+// allNeeds returns the inputs that this kind of correction accepts in case c, followed by the reason, which every
+// correction requires.
 func (r *correctionRule) allNeeds(m *procedure.Machine, c *casefile.Case) (needs []procedure.Need) {
 	if r.needs != nil {
 		needs = r.needs(m, c)
@@ -134,7 +144,8 @@ func (r *correctionRule) allNeeds(m *procedure.Machine, c *casefile.Case) (needs
 	return append(slices.Clip(needs), procedure.Need{Name: procedure.NeedReason})
 }
 
-// checkCorrectable refuses a correction that the case does not admit. A suspended or ended case may admit one.
+// checkCorrectable refuses a request for a correction if the sender's view of the case is stale, or if the case does
+// not allow that kind of correction now. Being suspended or ended does not in itself rule out a correction.
 func (d *env) checkCorrectable(time.Time) error {
 	if err := d.checkExpect(); err != nil {
 		return err
@@ -142,7 +153,8 @@ func (d *env) checkCorrectable(time.Time) error {
 	return d.checkAdmits(d.cmd.Event)
 }
 
-// checkPending refuses to confirm or decline unless a correction has been asked for.
+// checkPending refuses a command to confirm or decline a correction if the sender's view of the case is stale, or if no
+// correction is awaiting approval.
 func (d *env) checkPending(time.Time) error {
 	if err := d.checkExpect(); err != nil {
 		return err
@@ -160,21 +172,22 @@ func (d *env) checkAdmits(event string) error {
 	return nil
 }
 
-// decline completes and emits the draft of a refusal to confirm.
+// decline rejects the correction that is awaiting approval, by completing and emitting the draft entry e.
 func (d *decider) decline(e *journal.Entry) error {
 	e.Kind = journal.CorrectionDeclined
 	e.Correction = d.c.Pending.Answer()
 	e.Child.ID = d.c.Pending.Child
 
-	// The time of receipt chooses the version, so declining one may migrate the case.
+	// The time of receipt determines the procedure version, so declining a stated time may migrate the case.
 	if e.Correction.Event == journal.EventReceivedEarlier {
 		return d.declineReceipt(e)
 	}
 	return d.emit(e)
 }
 
-// takeCorrection completes and emits the draft of a correction or of its confirmation. A correction that somebody
-// else must confirm becomes a request.
+// takeCorrection handles a command that requests or confirms a correction, by completing and emitting the draft entry
+// e. It first tries the correction on a copy of the case. If the command is a confirmation, or nobody else has to
+// confirm, the correction takes effect. Otherwise e only records a request, which awaits approval.
 func (d *decider) takeCorrection(e *journal.Entry) error {
 	preview, err := d.previewCorrection(e)
 	if err != nil {
@@ -185,7 +198,8 @@ func (d *decider) takeCorrection(e *journal.Entry) error {
 		return ruleOf(e.Correction.Event).take(d, e)
 	}
 
-	// The request changes no class yet. It records those with which it was tried, so that a replay tries the same.
+	// Record the district classes with which the correction was tried, so that a replay tries the same. The request
+	// itself does not change the case's classes.
 	if e.Correction.Event == journal.EventCorrect {
 		d.recordClasses(e)
 	}
@@ -194,8 +208,9 @@ func (d *decider) takeCorrection(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// draftCorrection fills in the draft from the command or, for a confirmation, from the request. It refuses input that
-// is missing or invalid, or that the correction does not take.
+// draftCorrection fills in entry with the input of a correction, such as the new values and the reason. The input comes
+// from the command or, if the command is a confirmation, from the pending request. It returns a refusal that lists the
+// input that is missing, invalid or not accepted by this kind of correction.
 func (d *decider) draftCorrection(entry *journal.Entry) error {
 	if d.cmd.Event == journal.EventConfirm {
 		return d.draftConfirmation(entry)
@@ -219,7 +234,8 @@ func (d *decider) draftCorrection(entry *journal.Entry) error {
 	return joinRefusals(unwanted, invalid, badAmount, badField, d.checkRequired(needs), d.checkCorrectedDelivery(needs))
 }
 
-// draftConfirmation fills in the draft from the pending request.
+// draftConfirmation fills in the draft entry e, which confirms the correction that is awaiting approval, with the
+// values and documents of that request. It returns a refusal if the case no longer allows the correction.
 func (d *env) draftConfirmation(e *journal.Entry) error {
 	if err := d.checkBuiltinInput(d.builtin(), e); err != nil {
 		return err
@@ -234,14 +250,18 @@ func (d *env) draftConfirmation(e *journal.Entry) error {
 	d.markUnchanged(e, pending.Unchanged)
 	e.Child.ID = pending.Child
 
-	// The engine's request to return to a child's wait applies to an open case too. returnToWait checks it.
+	// If Child is set, this is the engine's request to roll the case back, made because that child case was reopened.
+	// The request is recorded as a reopening, which checkAdmits would refuse in an open case. So leave the checks to
+	// returnToWait.
 	if pending.Child != "" {
 		return nil
 	}
 	return d.checkAdmits(pending.Event) // the case may have changed since the request
 }
 
-// checkOwnFields checks Command.Stated and Command.DuplicateOf against the fields of the rule's form.
+// checkOwnFields validates Command.Stated and Command.DuplicateOf, which only some kinds of correction take. It refuses
+// a value that this kind of correction does not take, a stated time that is not in the past, and a required field that
+// is left empty.
 func (d *env) checkOwnFields(rule *correctionRule, now time.Time) error {
 	var fields []Field
 	if rule.fields != nil {
@@ -256,7 +276,7 @@ func (d *env) checkOwnFields(rule *correctionRule, now time.Time) error {
 		return d.refuseUnwanted(textNotNeeded(i18n.Verbatim(casefile.DuplicateOfName)), casefile.DuplicateOfName)
 	case !d.cmd.Stated.IsZero() && !formHas(casefile.StatedName):
 		return d.refuseUnwanted(textNotNeeded(i18n.Verbatim(casefile.StatedName)), casefile.StatedName)
-	case !d.cmd.Stated.Before(now): // a stated time attests something past; the zero time, for none, passes
+	case !d.cmd.Stated.Before(now): // a stated time must be in the past; the zero time, meaning none, passes
 		return d.refuse(casefile.CodeNeeds, textStatedAhead, casefile.StatedName)
 	}
 
@@ -268,26 +288,30 @@ func (d *env) checkOwnFields(rule *correctionRule, now time.Time) error {
 	return nil
 }
 
-// Preview tells what a correction would do if it took effect now.
+// Preview describes what a correction would do if it took effect now. [Forms] returns it in [Option.Preview], so that
+// an officer can see the effect before requesting or confirming the correction.
 type Preview struct {
-	// Event is the correction, also in the preview of an answer to its request.
+	// Event is the kind of correction, such as [journal.EventVoid], even in the preview of a confirmation or a decline.
 	Event string
-	// DuplicateOf is as in [journal.Correction].
+	// DuplicateOf is the number of the original case if this case would be voided as a duplicate, or "".
 	DuplicateOf string
-	// NumberTakenBy is as in [Command]. A correction has a reason, so it is only warned of that case.
+	// NumberTakenBy warns that the correction gives the case's result a document number that another case already uses.
+	// It is that other case's number, or "". The correction is still allowed, because a number may be shared if a
+	// reason is given, and every correction has a reason.
 	NumberTakenBy string
-	// Confirmers are the heads of whom one must confirm it, the nearest first. There are none if
-	// it needs no confirmation, or if Alone is set as in [journal.Correction].
+	// Confirmers lists the officers who may confirm the correction; see [Confirmers]. It is empty if no confirmation is
+	// needed. It is also empty if the requester is a head with nobody above to confirm, and Alone is then true.
 	Confirmers []string
 	Alone      bool
 	// After is the case as the correction would leave it.
 	After *casefile.Case
-	// MovesOn means that a reopened case would at once leave the state that is restored.
+	// MovesOn means that a reopened case would immediately leave the state to which it is restored.
 	MovesOn bool
 }
 
-// previewCorrection fills in the draft, finds out who must confirm it unless it is minor, and tries it on a copy of the
-// case.
+// previewCorrection validates a correction and returns what it would do and who must confirm it, without changing the
+// case. It fills in the draft entry e from the command, and tries e on a copy of the case. It is called both to build a
+// form and before a correction is requested or carried out.
 func (d *decider) previewCorrection(e *journal.Entry) (*Preview, error) {
 	if err := d.draftCorrection(e); err != nil {
 		return nil, err
@@ -296,8 +320,8 @@ func (d *decider) previewCorrection(e *journal.Entry) (*Preview, error) {
 	preview := &Preview{Event: e.Correction.Event, DuplicateOf: e.Correction.DuplicateOf}
 	preview.NumberTakenBy = d.cmd.NumberTakenBy
 
-	// A confirmation's preview names the confirmers too, for display. But it answers the pending request, so it must
-	// skip the check that no request is pending.
+	// The preview of a confirmation lists the confirmers too, for display. But it must skip the check that no request
+	// is pending, because it answers that request.
 	isConfirmation := d.cmd.Event == journal.EventConfirm
 	needsHead := isConfirmation || rule.isMinor == nil || !rule.isMinor(&d.env, e)
 	if needsHead {
@@ -316,8 +340,9 @@ func (d *decider) previewCorrection(e *journal.Entry) (*Preview, error) {
 	return preview, nil
 }
 
-// checkMayRequestCorrection refuses a correction that needs a head if another is pending, because a case has one
-// request at a time, or if nobody could confirm it.
+// checkMayRequestCorrection is called for a correction that needs a second person's approval. It returns a refusal if
+// another correction is already awaiting approval, because a case can have only one at a time, or if there is nobody
+// who could approve.
 func (d *env) checkMayRequestCorrection(preview *Preview) error {
 	if d.c.Pending != nil {
 		return d.refuse(casefile.CodePending, textPending)
@@ -328,8 +353,9 @@ func (d *env) checkMayRequestCorrection(preview *Preview) error {
 	return nil
 }
 
-// tryCorrection carries out the draft on a copy of the case, and puts the result into the preview. The draft gets
-// the version to which the correction migrates the case, if any.
+// tryCorrection carries out the correction in draft on a copy of the case, and sets preview.After and preview.MovesOn.
+// It returns the refusal that the real correction would meet, if any. If the correction would migrate the case to
+// another procedure version, the hashes of that version are stored in draft.Correction.
 func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 	trial := d.fork()
 	correction := new(*draft.Correction)
@@ -348,9 +374,11 @@ func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 	draft.Correction.RulesHash = correction.RulesHash
 	draft.Correction.TextsHash = correction.TextsHash
 
-	// A correction mends the record, and must not serve in place of the procedure's moves. So it is refused if it sets
-	// off an automatic move, as a corrected date that has passed might. A reopening has fired its timers within take,
-	// and may have accepted a move there, such as one that follows a child's answer. That is what MovesOn reports.
+	// A correction only repairs the record. So refuse it if it triggers an automatic transition, as a corrected date in
+	// the past might.
+	//
+	// A reopening is different: take has already fired its timers, and allows some transitions, such as one that
+	// follows a child case's answer. preview.MovesOn reports those.
 	if err := trial.fireTimersUnmoved(draft.At); err != nil {
 		return err
 	}
@@ -365,8 +393,9 @@ func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 	return nil
 }
 
-// fireTimersUnmoved fires the due timers, and refuses the command if one of the procedure's automatic moves is
-// made meanwhile.
+// fireTimersUnmoved fires the timers that are due after a correction, and returns a refusal if that triggers an
+// automatic transition. A correction only repairs the record, and must not move the case on. The new entries are not
+// removed after a refusal, so try the correction on a copy of the case first.
 func (d *decider) fireTimersUnmoved(now time.Time) error {
 	firstFired := len(d.out.Entries)
 	if err := d.fireTimers(now); err != nil {
@@ -381,21 +410,24 @@ func (d *decider) fireTimersUnmoved(now time.Time) error {
 	return nil
 }
 
-// correctionForm adds the correction's own fields and, if canPreviewCorrection allows it, its preview. refused is the
-// refusal of the actor, or nil. A refused actor gets a preview only of a confirmation.
+// correctionForm completes option, the form for requesting, confirming or declining a correction. It adds the fields
+// that are specific to the kind of correction, and sets option.Preview once enough input is given.
+//
+// The refused parameter says why the actor may not use the form, or is nil. The function returns that refusal if there
+// is one, and otherwise any error from the preview.
 func (d *decider) correctionForm(option *Option, refused error, now time.Time) error {
 	if fields := ruleOf(option.Event).fields; fields != nil {
 		option.Fields = append(fields(&d.env, now), option.Fields...)
 	}
 
-	// A reopening takes documents only with the time at which the applicant brought them.
+	// A reopening accepts documents only together with the time at which the applicant brought them.
 	asksForTime := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.Name == casefile.StatedName })
 	if option.Event == journal.EventReopen && !asksForTime {
 		option.Fields = slices.DeleteFunc(option.Fields, func(f Field) bool { return f.kind == documentField })
 	}
 
-	// The time at which the applicant came and the documents that they brought are optional in some reopenings. But
-	// together they end the wait, so checkSupply refuses a part of them. Once one is filled in, the form requires all.
+	// In some reopenings, that time and those documents are optional. But checkSupply accepts either all of them or
+	// none, so once any is filled in, mark all as required.
 	if option.Event == journal.EventReopen && hasInputBesidesReason(option.Fields) {
 		for i := range option.Fields {
 			option.Fields[i].Need = Required
@@ -410,7 +442,7 @@ func (d *decider) correctionForm(option *Option, refused error, now time.Time) e
 		return refused
 	}
 
-	e := d.draft(now, journal.Noted) // the preview decides on the real kind
+	e := d.draft(now, journal.Noted) // a placeholder kind; the preview sets the real kind
 	d.stampCommand(e, option.For)
 	var err error
 	if option.Event == journal.EventDecline {
@@ -421,16 +453,18 @@ func (d *decider) correctionForm(option *Option, refused error, now time.Time) e
 	return cmp.Or(refused, err)
 }
 
-// canPreviewCorrection reports whether a form lacks at most its reason, and would have an effect to show.
+// canPreviewCorrection reports whether option, the form for a correction, is complete enough to preview and has an
+// effect to show. Every required field except the reason must be filled in.
 func (d *env) canPreviewCorrection(option *Option) bool {
 	if slices.ContainsFunc(option.Fields, func(f Field) bool { return f.isMissing() && f.kind != reasonField }) {
 		return false
 	}
 
 	switch option.Event {
-	case journal.EventCorrect: // its fields are all optional
+	case journal.EventCorrect: // its fields are all optional, so wait until one is filled in
 		return hasInputBesidesReason(option.Fields)
-	case journal.EventDecline: // declining an earlier receipt may migrate the case, but any other only drops the request
+	// Declining a time of receipt may migrate the case. Declining anything else only drops the request.
+	case journal.EventDecline:
 		return d.c.Pending != nil && d.c.Pending.Event == journal.EventReceivedEarlier
 	}
 	return true

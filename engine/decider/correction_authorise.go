@@ -11,24 +11,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file says who may ask for a correction, and who may confirm or decline it.
+// This file decides who may request a correction, and who may confirm or decline it.
 
-// authoriseCorrection checks that the actor may ask for the correction, and returns whom they act for.
+// authoriseCorrection returns a refusal unless the actor may request the correction in d.cmd. The string result is the
+// officer for whom the actor substitutes, or "" if the actor acts for themselves.
 func (d *env) authoriseCorrection(now time.Time) (string, error) {
 	rule := ruleOf(d.cmd.Event)
 	mayAsk := func(person string) bool { return journal.IsOfficer(person) && rule.mayAsk(d, person) }
 	return d.unlessAsker(d.requirePrincipal(now, mayAsk, textMayNotCorrect))
 }
 
-// authoriseConfirmer checks that the actor may confirm or decline the pending correction, and returns whom they
-// act for.
+// authoriseConfirmer returns a refusal unless the actor may confirm or decline the correction that is awaiting
+// approval. The string result is the officer for whom the actor substitutes, or "" if the actor acts for themselves.
+//
+// The unit's head decides or, in a confidential case, another officer with access; see confirmers. The requester may
+// decline their own request, but may confirm it only if they are a head with nobody above.
 func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 	pending := d.c.Pending
 	heads, isTop := d.confirmers(&pending.Correction, now)
 	declines := d.cmd.Event == journal.EventDecline
 
-	// A request that names a child is the engine's, and has no author to withdraw it. Once it is too old to be carried
-	// out, it must not hold up other requests, so an officer who received or holds the case may decline it.
+	// If Child is set, the engine made the request, so there is no author who could withdraw it. Once it is too old to
+	// be carried out, it must not block other requests, so any officer who received or holds the case may decline it.
 	isExpired := pending.Child != "" && now.After(casefile.ReopenUntil(d.cal, pending.At))
 	mayAnswer := func(person string) bool {
 		if slices.Contains(heads, person) {
@@ -38,9 +42,9 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 	}
 
 	if pending.IsBy(d.cmd.Actor) {
-		// The requester may withdraw the request, but confirm it only if confirmers finds no head above them. They
-		// never answer as a head's substitute, because then no second person would see the correction.
-		// authoriseCorrection has checked, at the request, that they did not ask for this case as an opinion.
+		// The requester may not decide as a head's substitute, because then no second person would see the correction.
+		// Officers who asked for an opinion may not act in the case that gives it (checkNotAsker), but the requester
+		// passed that check when making the request.
 		actsInOwnRight := d.cmd.For == "" && d.view.IsServing(d.cmd.Actor)
 		if actsInOwnRight && (isTop || declines) {
 			return "", nil
@@ -49,7 +53,7 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 		return whom, d.checkNotAsker(whom)
 	}
 
-	// The refusal names those who could confirm. With no head above, that is the requester.
+	// The refusal names who could confirm. If there is no head above the requester, that is the requester.
 	if isTop {
 		heads = []string{pending.By}
 	}
@@ -59,19 +63,21 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 	return "", d.refuseWithNames(casefile.CodeNotYours, textNotConfirmer(heads))
 }
 
-// refuseWithoutConfirmer refuses a correction that nobody could confirm.
+// refuseWithoutConfirmer returns the refusal for a correction that needs a second person's approval when there is
+// nobody who could give it. The message says why there is nobody.
 func (d *env) refuseWithoutConfirmer() error {
 	if d.m.Confidential {
 		return d.refuse(casefile.CodeNotYours, textNoSecondReader)
 	}
-	if len(d.c.Askers) > 0 { // there may well be a head, who is passed over
+	if len(d.c.Askers) > 0 { // there may be a head, who is disqualified for having asked for this opinion
 		return d.refuse(casefile.CodeNotYours, textNoOtherHead)
 	}
 	return d.refuse(casefile.CodeNotYours, textNoHead)
 }
 
-// received reports whether an officer may open such a case in a unit that received this one. If
-// no officer opened it, any unit that could have done so counts.
+// received reports whether the officer works at the desk that received the case. The officer must have a role that may
+// open cases of this procedure, in the receiving unit or a successor of that unit. If no receiving unit is known, as
+// when the applicant opened the case, any unit that can open such cases counts.
 func (d *env) received(officer string) bool {
 	posts := casefile.ReceivingPosts(d.m, d.org, d.c)
 	isReceivingUnit := func(unit string) bool {
@@ -90,8 +96,9 @@ func (d *env) received(officer string) bool {
 	return false
 }
 
-// receivedOrHolds reports whether an officer is of the receiving unit, holds the case, heads the
-// unit that does or, once the case has ended, heads or is of the unit that held it last.
+// receivedOrHolds reports whether officer is close enough to the case to request a correction. That is true for an
+// officer of the desk that received the case, for the assignee, and for the head of the assigned unit. Once the case
+// has ended, the head and all members of the last assigned unit qualify.
 func (d *env) receivedOrHolds(officer string) bool {
 	if d.received(officer) || d.isAssignee(officer) || d.leadsHoldingUnit(officer) {
 		return true
@@ -99,20 +106,25 @@ func (d *env) receivedOrHolds(officer string) bool {
 	return d.c.Ended() && d.view.IsMember(officer, d.view.CurrentUnit(d.c.Fold.FinalUnit))
 }
 
-// confirmers returns who may confirm a correction. Unless the case is confidential, these are heads, the nearest first:
-// the head of the unit that holds the case or held it last and, while a head is away and not covered, the next one
-// above. A head's own request goes to the heads above them, and isTop reports that there is none. The engine's request
-// stays with the unit that it was made in. Whoever asked for this case as an opinion is passed over.
+// confirmers returns the officers who may confirm the given correction, nearest first. That is normally just the head
+// of the unit that has the case, or had it last. If that head is on leave without a substitute, the next head up is
+// listed too, and so on.
+//
+// A head's own request goes to the heads above. The isTop result reports that there are none.
+//
+// In a confidential case, the other officers with access confirm instead, because a head may have no access. If the
+// case is an opinion for another case, the officers who asked for the opinion are disqualified.
 func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []string, isTop bool) {
-	// A head need not be a reader of a confidential case, so any other reader confirms.
+	// A head may have no access to a confidential case, so any other officer with access confirms.
 	if d.m.Confidential {
 		return slices.DeleteFunc(d.secondReaders(asked), d.c.IsAsker), false
 	}
 
 	start := cmp.Or(d.c.Assignee.Unit, d.c.Fold.FinalUnit)
-	// A pending request of the engine stays with its unit. Otherwise, once the case had gone on to the front desk, the
-	// desk's head would decide whether the chair's signature stands. An officer's request has no such unit. It goes by
-	// where the case is, and so does a new correction, whose Request is 0.
+	// The engine itself may request a rollback, and pending.Unit is then the unit that had the case at that time. Start
+	// there. Otherwise, if the case had since moved to the front desk, the desk's head would decide whether to undo a
+	// superior's signature. An officer's request has no Unit, and a new correction has no Request number yet, so both
+	// start from the case's own unit.
 	if pending := d.c.Pending; pending != nil && pending.Request == asked.Request {
 		start = cmp.Or(pending.Unit, start)
 	}
@@ -129,8 +141,8 @@ func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []stri
 		}
 	}
 
-	// The list ends with the first head who is present or whose substitute is. It goes on past a head for whom the
-	// requester stands in, because they may not confirm their own request. If no head ends it, all of them stay listed.
+	// Cut the list after the first head who is at work or has a substitute at work. Skip a head whose substitute is the
+	// requester, who may not confirm their own request. If there is no such head, return the whole list.
 	for i, head := range heads {
 		if d.view.IsCovered(head, now) && !d.view.IsSubstitute(asked.By, head, now) {
 			return heads[:i+1], false
@@ -139,9 +151,12 @@ func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []stri
 	return heads, isTop
 }
 
-// Confirmers returns who may confirm c.Pending at the given time: heads, the nearest first, or the other readers of a
-// confidential case. A head's substitute may too. If the request is that of a head with none above, it returns the
-// requester alone. It returns nil if nothing is pending.
+// Confirmers returns the officers who may confirm c.Pending, the correction that is awaiting approval, at the time now.
+// They are unit heads, nearest first, or for a confidential case the other officers with access. A head's substitute
+// may confirm too, but is not listed.
+//
+// If the requester is a head with nobody above, Confirmers returns only the requester. It returns nil if no correction
+// is pending.
 func Confirmers(m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, now time.Time) []string {
 	if c.Pending == nil {
 		return nil

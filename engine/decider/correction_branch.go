@@ -9,14 +9,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file keeps a corrected value from leaving a case on a branch that it would not have chosen.
+// This file keeps a corrected value from leaving a case on a branch that the correct value would not have chosen.
 //
-// A past move is a wrong turn if its guards choose otherwise with the corrected values, and the case does not have that
-// choice ahead of it again. Before the result, a correction that causes a wrong turn is refused. Some corrections cannot
-// be refused: those that a relative passes on, and those of an ended case, which may be reopened later. The wrong turn
-// then holds the result back.
+// A past transition is a "wrong turn" if its guards choose differently with the corrected values, and the case will not
+// face that choice again. For example, a small building skipped an inspection, and its area is then corrected to one
+// that requires the inspection.
+//
+// Before the result is issued, a correction that causes a wrong turn is refused. Some corrections cannot be refused:
+// those that a parent or child case passes on, and those of an ended case, which may be reopened later. The wrong turn
+// then blocks the result instead.
 
-// checkNoNewWrongTurn refuses a correction of values that causes a wrong turn. after has the corrected case.
+// checkNoNewWrongTurn refuses a correction of values if one of the case's past transitions would have gone another way
+// with the corrected values. The receiver holds the case before the correction, and the argument holds the corrected
+// case. A transition that was already wrong before this correction is ignored.
 func (d *env) checkNoNewWrongTurn(after *env) error {
 	known := d.wrongTurns()
 	for _, turn := range after.wrongTurns() {
@@ -27,10 +32,15 @@ func (d *env) checkNoNewWrongTurn(after *env) error {
 	return nil
 }
 
-// checkMayGoOn keeps a case within reach of its remedy if it has taken a wrong turn, or if a correction that waits for a
-// head would show one.
+// checkMayGoOn stops a case that took a wrong branch from going further. A corrected value may show that an earlier
+// transition should have gone another way. If so, checkMayGoOn refuses the planned transition if it would make the
+// mistake harder to repair; see goesBeyondRemedy.
+//
+// For an officer's transition, the same rule already applies while the correction is awaiting approval.
 func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
-	if !d.c.Started() || d.c.Fold.HasResult { // a case that is being reissued can no longer be voided
+	// Once the result or a file has been issued, the case can no longer be voided to repair the mistake, so let it go
+	// on.
+	if !d.c.Started() || d.c.Fold.HasResult {
 		return nil
 	}
 	if turns := d.wrongTurns(); len(turns) > 0 && d.goesBeyondRemedy(draft, way) {
@@ -42,8 +52,9 @@ func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
 	return nil
 }
 
-// goesBeyondRemedy reports whether a move gives the result, or an officer passes the case on from a step that could send
-// it back.
+// goesBeyondRemedy reports whether a planned transition would give up a chance to repair a case that took a wrong
+// branch earlier. That is so if the transition gives the applicant the result. It is also so if an officer passes the
+// case on, although the current step could send it back.
 func (d *env) goesBeyondRemedy(draft *journal.Entry, way route) bool {
 	canSendBack := slices.ContainsFunc(d.m.State(d.c.State).Transitions, func(trans *procedure.Transition) bool {
 		return slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.SendsBack })
@@ -52,7 +63,8 @@ func (d *env) goesBeyondRemedy(draft *journal.Entry, way route) bool {
 	return d.givesResult(way) || (passesOn && canSendBack)
 }
 
-// hasPendingWrongTurn reports whether the case would have taken a wrong turn with the values that wait for a head.
+// hasPendingWrongTurn reports whether the values in the correction that is awaiting approval would have sent one of the
+// case's past transitions another way. It tries the values on a copy of the case; see wrongTurns.
 func (d *env) hasPendingWrongTurn() bool {
 	if d.c.Pending == nil || len(d.c.Pending.Data) == 0 {
 		return false
@@ -73,7 +85,12 @@ func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 		d.declaredTransition(turn).Title, d.m.State(turn.From).Title))
 }
 
-// wrongTurns returns the wrong turns of a case that is yet to be decided, the earliest first.
+// wrongTurns returns the past transitions that went the wrong way because their guards read values that have since been
+// corrected. The earliest comes first. A transition is left out if the case must make the same choice again before it
+// reaches its result.
+//
+// It returns nil once it is too late to change course: the case has ended, or the office's decision has been made (see
+// isDecided).
 func (d *env) wrongTurns() []casefile.PastTransition {
 	isCorrected := func(transition casefile.PastTransition) bool { return transition.Seen != transition.Right }
 	if d.isEdition4() || !slices.ContainsFunc(d.c.Fold.Transitions, isCorrected) || d.c.Ended() || d.isDecided() {
@@ -84,8 +101,11 @@ func (d *env) wrongTurns() []casefile.PastTransition {
 	})
 }
 
-// effectiveTransitions returns the moves on which the position of the case rests. A state that is entered again chooses anew.
-// If the case was sent back there, so do the states that had followed it.
+// effectiveTransitions returns the past transitions that led to the case's current state, leaving out those that a loop
+// has superseded. Only these transitions matter when a correction shows that a wrong branch was taken.
+//
+// Entering a state again supersedes the earlier transitions from that state. Being sent back to a state also supersedes
+// every transition since. For example, after A to B, B to C, and a return from C to B, only A to B remains.
 func (d *env) effectiveTransitions() (standing []casefile.PastTransition) {
 	for _, transition := range d.c.Fold.Transitions {
 		standing = append(standing, transition)
@@ -105,7 +125,8 @@ func (d *env) effectiveTransitions() (standing []casefile.PastTransition) {
 	return standing
 }
 
-// declaredTransition returns the declaration of a past move, or nil if it is built in or a migration has removed it.
+// declaredTransition returns the procedure's declaration of a transition that the case made earlier. It returns nil if
+// the transition is built in, or if a migration has removed it.
 func (d *env) declaredTransition(transition casefile.PastTransition) *procedure.Transition {
 	if transition.From == "" {
 		return d.m.Open
@@ -116,8 +137,14 @@ func (d *env) declaredTransition(transition casefile.PastTransition) *procedure.
 	return nil
 }
 
-// choosesOtherwise reports whether the right values would have refused a move, given it a branch with other effects,
-// or made it open another child case.
+// choosesOtherwise reports whether a past transition would have turned out differently with the corrected values
+// (transition.Right) than with the values that its guards saw (transition.Seen).
+//
+// The outcome differs if the transition would have been refused, led to another state, had other inputs or issued other
+// documents, or opened an additional child case.
+//
+// A missed request for another office's opinion does not count, because the engine can still send it. Nor does a
+// skipped state that only waits for such opinions, if the engine can still take the case there; see makesUpWait.
 func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 	declared := d.declaredTransition(transition)
 	if declared == nil || staysInState(declared) {
@@ -126,7 +153,7 @@ func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 
 	wrong := d.asAt(transition, transition.Seen)
 	taken, err := wrong.chooseRoute(declared, nil, transition.At)
-	if err != nil { // the move was made under the guards of another version
+	if err != nil { // the transition was made under the guards of another procedure version
 		return false
 	}
 	right := d.asAt(transition, transition.Right)
@@ -142,13 +169,15 @@ func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 		return true
 	}
 	return way.to != nil && slices.ContainsFunc(way.to.Opens, func(child procedure.Child) bool {
-		wasNeeded, _ := wrong.evalGuard(child.When) // a guard that fails opens nothing
+		wasNeeded, _ := wrong.evalGuard(child.When) // a guard that cannot be evaluated opens no child
 		isNeeded, _ := right.evalGuard(child.When)
 		return isNeeded && !wasNeeded && !child.IsOpinion()
 	})
 }
 
-// asAt returns a decider whose guards see the case as it was before a past move, with the given values.
+// asAt returns a decider for evaluating the guards of a past transition again, with the given values. The decider works
+// on a copy of the case. The copy has the state, the visit and event counts, and the ended child cases that the case
+// had just before the transition.
 func (d *env) asAt(transition casefile.PastTransition, given *casefile.Values) *decider {
 	then := d.fork()
 	then.cmd = &Command{Event: transition.Event}
@@ -169,8 +198,12 @@ func (d *env) asAt(transition casefile.PastTransition, given *casefile.Values) *
 	return then
 }
 
-// makesUpWait reports whether a state that a move has bypassed only waits for opinions, of which one has become required
-// since. followFacts takes the case there.
+// makesUpWait reports whether the engine can repair a wrong branch by itself, so that the correction that revealed the
+// mistake need not be refused. With the right values, the past transition would have led to another state, which is
+// given as the first argument.
+//
+// A repair is possible if that state only waits for other offices' opinions, and an opinion has been requested or has
+// become required since the transition. The case is then taken to that state by followFacts.
 func (d *env) makesUpWait(bypassed *procedure.State, transition casefile.PastTransition) bool {
 	if bypassed == nil || !awaitsRequests(bypassed) || len(bypassed.Opens) > 0 {
 		return false
@@ -182,7 +215,9 @@ func (d *env) makesUpWait(bypassed *procedure.State, transition casefile.PastTra
 	return slices.ContainsFunc(d.c.Children, isAskedSince) || len(now.missingOpinions(nil)) > 0
 }
 
-// mustPass reports whether the case is in a state, or has it ahead and cannot go round it to the result.
+// mustPass reports whether the case is in the named state, or must still go through that state to reach its result. It
+// is used when a correction shows that the case once left that state by the wrong branch. If the result is true, the
+// mistake does no harm, because the branch will be chosen again.
 func (d *env) mustPass(name string) bool {
 	state := d.m.State(name)
 	ahead := d.m.Ahead(d.c.State, func(from *procedure.State, _ *procedure.Transition) bool { return from != state })

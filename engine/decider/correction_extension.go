@@ -12,9 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file decides the correction of a wrong extension. Package casefile keeps the extensions of a case.
+// This file decides corrections that change or remove a mistaken extension of a timer. Package casefile keeps the list
+// of a case's extensions.
 
-// hasCorrectableExtension reports whether a correction could replace an extension of the case.
+// hasCorrectableExtension reports whether any timer of c has an extension that a correction could still change or
+// remove.
 func hasCorrectableExtension(m *procedure.Machine, c *casefile.Case) bool {
 	return slices.ContainsFunc(c.Fold.Granted, func(granted casefile.GrantedTime) bool {
 		_, rule := casefile.CorrectableExtension(m, c, granted.Timer)
@@ -22,7 +24,9 @@ func hasCorrectableExtension(m *procedure.Machine, c *casefile.Case) bool {
 	})
 }
 
-// extensionFields returns a field for each extension that a correction could replace.
+// extensionFields returns the fields of the correction form in which an officer can change a mistaken extension. There
+// is one field for each active timer whose latest extension can be corrected. [Field.Granted] shows the current amount
+// of that extension.
 func (d *env) extensionFields(time.Time) (fields []Field) {
 	for _, timer := range d.activeTimers() {
 		if granted, rule := casefile.CorrectableExtension(d.m, d.c, timer); rule != nil {
@@ -34,7 +38,9 @@ func (d *env) extensionFields(time.Time) (fields []Field) {
 	return fields
 }
 
-// draftExtensions copies the command's amounts into the draft of a correction. Only EventCorrect takes any.
+// draftExtensions records in e, the draft of a correction, the timer extensions that the command changes
+// (Command.Amounts), each with its old and new amount. It returns a refusal if a timer has no extension to correct, or
+// if a command other than EventCorrect has amounts.
 func (d *decider) draftExtensions(e *journal.Entry) error {
 	if d.cmd.Event != journal.EventCorrect {
 		return d.checkExtendsNoTimer()
@@ -47,8 +53,8 @@ func (d *decider) draftExtensions(e *journal.Entry) error {
 		}
 
 		corrected := journal.CorrectedExtension{Timer: amount.Timer, Entry: granted.Seq, Old: granted.Added, New: amount.Limit}
-		// The command may give a due date instead of an amount. The draft records the amount that leads to that date,
-		// so that a head confirms what the preview has shown.
+		// The command may give a due date instead of an amount. Record the amount that leads to that date, so that the
+		// head confirms exactly what the preview showed.
 		if amount.Until != 0 {
 			timer, err := d.withoutGain(d.c.Timer(amount.Timer), granted)
 			if err != nil {
@@ -64,22 +70,24 @@ func (d *decider) draftExtensions(e *journal.Entry) error {
 	return nil
 }
 
-// correctExtensions adds to the draft what its corrected extensions do to their timers, and to the current step.
+// correctExtensions adds to the draft entry e the timer changes that result from the corrected extensions in
+// e.Correction. If the current step got extra time from the extension of a case timer, the step timer is adjusted too.
 func (d *decider) correctExtensions(e *journal.Entry) error {
-	var transitions []int64 // the entries whose extensions of timers are corrected
+	var transitions []int64 // the sequence numbers of the entries whose extensions of case timers are corrected
 	for _, corrected := range e.Correction.Extensions {
 		if err := d.correctExtension(e, corrected); err != nil {
 			return err
 		}
-		// A step's own extension affects no other timer. One move may have extended several declared timers, and is
-		// listed once.
+		// An extension of the step timer affects no other timer. One transition may have extended several case timers,
+		// and is listed once.
 		if corrected.Timer != sla.StepTimer && !slices.Contains(transitions, corrected.Entry) {
 			transitions = append(transitions, corrected.Entry)
 		}
 	}
 
-	// The step got time from such a move in one of two ways: it was under way and followed the declared timer, or it
-	// began with that move or later, and was measured by the extended timer.
+	// The current step got time from such a transition in one of two ways. Either the step was under way and was
+	// extended along with the case timer, or it began with that transition or later and its limit was derived from the
+	// extended timer.
 	for _, seq := range transitions {
 		if err := d.followAgain(e, seq); err != nil {
 			return err
@@ -91,11 +99,16 @@ func (d *decider) correctExtensions(e *journal.Entry) error {
 	return nil
 }
 
-// correctExtension checks one corrected extension, and adds the change of its timer to the draft.
+// correctExtension replaces the latest extension of a timer with the amount corrected.New, by adding a timer change to
+// draft. A zero amount removes the extension. The amount must differ from the old amount, and the procedure must allow
+// it.
+//
+// A correction must not hide lateness or take time from an applicant. It is therefore refused if it lengthens an
+// expired timer, or shortens a wait for the applicant.
 func (d *decider) correctExtension(draft *journal.Entry, corrected journal.CorrectedExtension) error {
 	name := corrected.Timer
 	title := d.timerTitle(name)
-	// While the request waited for a head, the timer may have stopped or got another extension.
+	// While the correction awaited approval, the timer may have stopped or been extended again.
 	granted, rule := casefile.CorrectableExtension(d.m, d.c, name)
 	if rule == nil || granted.Seq != corrected.Entry {
 		return d.refuse(casefile.CodeTimer, textExtensionOutdated(title), name)
@@ -118,8 +131,8 @@ func (d *decider) correctExtension(draft *journal.Entry, corrected journal.Corre
 		}
 	}
 
-	// As with a value, a correction must neither excuse an office whose time has run out, nor cut the time that an
-	// applicant was given.
+	// Like a corrected value, a corrected extension must neither excuse an office whose time has run out, nor cut the
+	// time that an applicant was given.
 	isLonger := timer.Limit.N > d.c.Timer(name).Limit.N
 	if isLonger && timer.Expired {
 		return d.refuse(casefile.CodeTimer, textExtensionTooLate(title), name)
@@ -130,18 +143,21 @@ func (d *decider) correctExtension(draft *journal.Entry, corrected journal.Corre
 	return d.addCorrectedExtension(draft, &timer, granted.Seq, corrected.New)
 }
 
-// withoutGain returns a copy of a timer, with a limit that lacks what an extension has added to it.
+// withoutGain returns a copy of timer t with the given extension subtracted from its limit. For example, if the
+// extension raised a limit from 10 days to 13, the copy's limit is 10 days. The limit never drops below 1 unit, and the
+// copy's due date is not recalculated.
 func (d *decider) withoutGain(t *sla.Timer, granted *casefile.GrantedTime) (sla.Timer, error) {
 	timer := *t
 	units := granted.Gained.N
 
-	// The limit has since been turned into working minutes, so it loses those that the extension covers.
+	// The limit has been converted to working minutes since the extension, so subtract the working minutes that the
+	// extension covers.
 	if timer.Limit.Unit.Kind() != granted.Gained.Unit.Kind() {
 		due, err := d.counter().UnpausedDue(&timer)
 		if err != nil {
 			return sla.Timer{}, err
 		}
-		// The count fails only outside the calendar, where the extension covers no known working time.
+		// BeforeDue fails only outside the calendar, where the extension covers no known working time.
 		earlier, _ := d.cal.BeforeDue(granted.Gained, due)
 		units = d.counter().WorkingMinutes(earlier, due)
 	}
@@ -150,8 +166,9 @@ func (d *decider) withoutGain(t *sla.Timer, granted *casefile.GrantedTime) (sla.
 	return timer, nil
 }
 
-// addCorrectedExtension adds to the draft the change that gives a timer the limit of t, which is a copy of it. added is
-// what the timer now has from the entry seq.
+// addCorrectedExtension appends to the draft entry e the timer change that corrects an extension, with the recalculated
+// due dates. t is a copy of the timer that already has the corrected limit. seq is the entry that granted the
+// extension, and added is the corrected amount.
 func (d *decider) addCorrectedExtension(e *journal.Entry, t *sla.Timer, seq int64, added calendar.Limit) error {
 	old := d.draftTimer(e, t.Name)
 	change := sla.Change{
@@ -172,8 +189,12 @@ func (d *decider) addCorrectedExtension(e *journal.Entry, t *sla.Timer, seq int6
 	return nil
 }
 
-// followAgain gives the current step what the move seq would have given it with the corrected amounts, if the step
-// followed that move. As in extendStep, the timer that gives most counts, and a period gives nothing.
+// followAgain adjusts the current step's time limit when draft corrects an extension of a case timer. A transition that
+// extends a case timer can extend the current step along with it. For example, if both timers count working days and
+// the extension is corrected from 5 days to 3, the step's extra time shrinks to 3 days too. The seq parameter
+// identifies the transition's entry.
+//
+// If the transition extended several timers, the step gets the largest gain, as in extendStep.
 func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 	followed := d.c.FollowOf(seq)
 	if followed == nil {
@@ -187,7 +208,9 @@ func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 	var most calendar.Limit
 	for i := range d.c.Fold.Granted {
 		granted := &d.c.Fold.Granted[i]
-		// The record with IsFollow is the step's own gain from the move, which is what is being worked out anew.
+		// Consider only the extensions that this transition gave to case timers. A record with IsFollow is the step's
+		// own gain, which is being recalculated here. A period is a timer that sets no deadline, so it gives the step
+		// no time.
 		if granted.Seq != seq || granted.IsFollow || d.m.IsPeriod(granted.Timer) {
 			continue
 		}
@@ -204,7 +227,8 @@ func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 	return d.changeStep(draft, &step, seq, most)
 }
 
-// correctedAmount returns the amount that an extension has after the correction.
+// correctedAmount returns the amount that an extension has after correction c. That is the new amount if c changes the
+// extension, and otherwise the original amount.
 func correctedAmount(c *journal.Correction, granted *casefile.GrantedTime) calendar.Limit {
 	for _, corrected := range c.Extensions {
 		if corrected.Timer == granted.Timer && corrected.Entry == granted.Seq {
@@ -214,8 +238,9 @@ func correctedAmount(c *journal.Correction, granted *casefile.GrantedTime) calen
 	return granted.Added
 }
 
-// gainOfStep returns the time, in the step's kind of unit, that a step would get if the extension of a declared timer
-// had the given amount. It is zero for the zero amount, which stands for a removed extension.
+// gainOfStep returns how much time the current step gains when an extension of a case timer is corrected to the given
+// amount. (A step can be extended along with a case timer.) The result is in a unit that can be added to the step's
+// limit. A zero amount means that the extension is removed, and gives zero.
 func (d *decider) gainOfStep(
 	step *sla.Timer, granted *casefile.GrantedTime, amount calendar.Limit,
 ) (calendar.Limit, error) {
@@ -226,8 +251,9 @@ func (d *decider) gainOfStep(
 		amount.N = max(amount.N, 1) // "same day" may have an N of 0
 		return amount, nil
 	}
-	// Following a declared timer of another kind turns a step into working minutes. A step that is in another unit has
-	// therefore followed another timer, and gets nothing from this one.
+	// The amount and the step's limit have different kinds of unit, such as calendar days and working days. If the step
+	// had gained time from this case timer, stepAfter would have converted its limit to working minutes. A limit in any
+	// other unit shows that the step gained its time from a different timer.
 	if step.Limit.Unit != calendar.WorkingMinute {
 		return calendar.Limit{}, nil
 	}
@@ -243,8 +269,13 @@ func (d *decider) gainOfStep(
 	return d.minutesGained(timer, extended.Limit)
 }
 
-// measureStepAgain corrects a step that began with or after the entry seq, which extended a declared timer. The step
-// gains or loses the difference that the draft's changes make to stepLimit, and so keeps any extension of its own.
+// measureStepAgain adjusts the current step's time limit when the draft entry e corrects an extension of a case timer.
+// A step's limit can be derived from a case timer, for example as whatever time the case has left; see stepLimit. So a
+// step that began with or after the extension may have got the wrong limit. The seq parameter identifies the entry that
+// granted the extension.
+//
+// The function derives the limit with and without the correction, and applies only the difference, so that the step
+// keeps any extension of its own.
 func (d *decider) measureStepAgain(e *journal.Entry, seq int64) error {
 	step := d.stepInDraft(e)
 	state := d.m.State(d.c.State)
@@ -254,7 +285,8 @@ func (d *decider) measureStepAgain(e *journal.Entry, seq int64) error {
 
 	declared := state.Within.Limits[step.LimitIndex].Limit
 	start := cmp.Or(step.Balance.Since, step.Started)
-	was, err := d.stepLimit(&journal.Entry{}, declared, state, start) // an empty draft leaves the timers as they are
+	// An empty entry gives the limit without the correction.
+	was, err := d.stepLimit(&journal.Entry{}, declared, state, start)
 	if err != nil {
 		return err
 	}
@@ -265,8 +297,8 @@ func (d *decider) measureStepAgain(e *journal.Entry, seq int64) error {
 	was = d.counter().LeftOf(was, step.Balance)
 	is = d.counter().LeftOf(is, step.Balance)
 
-	// The two are equal if the step's limit does not depend on what was corrected. A step whose limit has been
-	// converted to another unit cannot take the difference.
+	// The two limits are equal if the step's limit does not depend on the corrected extension. Also stop if the step's
+	// limit has since been converted to another unit, because the difference could not be added to it.
 	if was == is || is.Unit != step.Limit.Unit {
 		return nil
 	}
@@ -275,15 +307,21 @@ func (d *decider) measureStepAgain(e *journal.Entry, seq int64) error {
 	return d.changeStep(e, step, seq, calendar.Limit{})
 }
 
-// stepInDraft returns a copy of the step's timer as the draft leaves it. Unlike that of draftTimer, it stays valid.
+// stepInDraft returns a copy of the step timer with the changes in the draft entry e applied. Unlike the result of
+// draftTimer, the copy is not overwritten by the next call.
 func (d *decider) stepInDraft(e *journal.Entry) *sla.Timer {
 	step := *d.draftTimer(e, sla.StepTimer)
 	step.Pauses = slices.Clone(step.Pauses)
 	return &step
 }
 
-// changeStep is addCorrectedExtension for a step that follows a declared timer. A step that has run out gets no more
-// time.
+// changeStep updates the step timer after an extension of a case timer was corrected, by adding a timer change to the
+// draft entry e. The step parameter is a copy of the step timer that already has the new limit. The seq parameter
+// identifies the entry that granted the extension. The added parameter is the time that the step now gains along with
+// that extension, or zero.
+//
+// It does nothing if the limit is unchanged. Nor does it lengthen the limit of an expired step, because that would hide
+// the lateness.
 func (d *decider) changeStep(e *journal.Entry, step *sla.Timer, seq int64, added calendar.Limit) error {
 	old := d.draftTimer(e, sla.StepTimer).Limit
 	wouldHideLateness := step.Expired && step.Limit.N > old.N

@@ -15,11 +15,14 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// ReceiptVersions are the versions to which a case migrates when an earlier receipt is carried out, and
-// when it is declined. Each is nil if the case keeps its version then.
+// ReceiptVersions holds the procedure versions to which a case migrates when a correction of its time of receipt is
+// confirmed or declined. A case follows the version that was in force when it was received, so either decision can
+// change the version. A nil field means that the case keeps its version.
 type ReceiptVersions struct{ IfConfirmed, IfDeclined *procedure.Machine }
 
-// For returns the version for an entry of the kind ReceivedEarlier or CorrectionDeclined.
+// For returns the procedure version that the case gets when a correction of its time of receipt is decided, or nil if
+// the case keeps its version. The result is IfDeclined if the deciding entry's kind is [journal.CorrectionDeclined],
+// and otherwise IfConfirmed.
 func (v ReceiptVersions) For(kind journal.Kind) *procedure.Machine {
 	if kind == journal.CorrectionDeclined {
 		return v.IfDeclined
@@ -27,8 +30,11 @@ func (v ReceiptVersions) For(kind journal.Kind) *procedure.Machine {
 	return v.IfConfirmed
 }
 
-// checkReceiveEarlier returns why the receipt of a case cannot be dated back, or a zero text. A request that was made
-// while the case was open may still be confirmed after its end.
+// checkReceiveEarlier returns why the time at which c was received cannot be corrected, or a zero text if it can.
+//
+// An ended case must be reopened first, unless the correction was requested while the case was open. A child case
+// counts from its parent's request, so it has no receipt to correct. A case that came from another district counts from
+// its arrival, so only the receipt of documents that the applicant brought later can be corrected.
 func checkReceiveEarlier(c *casefile.Case) i18n.Text {
 	isRequested := c.Pending != nil && c.Pending.Event == journal.EventReceivedEarlier
 	switch {
@@ -42,7 +48,9 @@ func checkReceiveEarlier(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// mayCorrectReceipt reports whether an officer is of the receiving unit. Its holder may have received a supplement.
+// mayCorrectReceipt reports whether officer may ask to correct a time of receipt. Officers of the desk that received
+// the application always may. If the applicant has since brought requested documents, the assignee may have received
+// those, so the assignee and the unit's head may ask too; see receivedOrHolds.
 func (d *env) mayCorrectReceipt(officer string) bool {
 	if len(d.c.Fold.Supplies) == 0 || d.isEdition4() {
 		return d.received(officer)
@@ -50,7 +58,10 @@ func (d *env) mayCorrectReceipt(officer string) bool {
 	return d.receivedOrHolds(officer)
 }
 
-// receiptFields asks for a time between the start of the calendar and the entry of whatever was received last.
+// receiptFields returns the form field in which an officer corrects a time of receipt. The time is either that of the
+// application, or that of documents that the applicant brought later. The field's lower bound is the start of the
+// district's calendar. Its upper bound is the time at which the most recent of those receipts was entered in the
+// system.
 func (d *env) receiptFields(now time.Time) []Field {
 	received, latest := d.c.Arrived, d.c.Opened
 	for _, supplied := range d.c.Fold.Supplies {
@@ -59,7 +70,8 @@ func (d *env) receiptFields(now time.Time) []Field {
 			latest = supplied.Entered
 		}
 	}
-	if latest.Equal(received) || latest.Equal(now) { // the time must be another, and past
+	// The bound is inclusive, but the stated time must be in the past and differ from the recorded time.
+	if latest.Equal(received) || latest.Equal(now) {
 		latest = latest.Add(-calendar.Tick)
 	}
 
@@ -70,7 +82,8 @@ func (d *env) receiptFields(now time.Time) []Field {
 	return []Field{d.statedField(label, d.cal.Midnight(d.cal.Data().From), latest)}
 }
 
-// statedField returns the required field for Command.Stated, with its inclusive bounds.
+// statedField returns the required form field in which an officer states a past time (Command.Stated), such as when an
+// application was really received. from and until are inclusive bounds.
 func (d *env) statedField(title i18n.Text, from, until time.Time) Field {
 	return Field{
 		Name:   casefile.StatedName,
@@ -84,8 +97,15 @@ func (d *env) statedField(title i18n.Text, from, until time.Time) Field {
 	}
 }
 
-// receiveEarlier completes and emits the draft that corrects a time of receipt. The time until the opening
-// is charged to the holder that receiver returns, or to nobody if it belongs to the backlog; see isBacklog.
+// receiveEarlier corrects the application's time of receipt, for example because it arrived on paper some days before
+// it was entered. The new time is e.Correction.Stated. The function recalculates the timers that count from the
+// receipt, emits the draft entry e, and migrates the case if another procedure version was then in force.
+//
+// The delay between receipt and opening is charged to the officer who opened the case; see receiver. Nobody is charged
+// for backlog, which arrived before the district adopted the procedure; see isBacklog.
+//
+// A stated time after the opening refers to documents that the applicant brought later, and is handled by
+// correctSupply.
 func (d *decider) receiveEarlier(e *journal.Entry) error {
 	asked := e.Correction
 	d.setFacts(nil, "", e.At)
@@ -94,7 +114,9 @@ func (d *decider) receiveEarlier(e *journal.Entry) error {
 		return d.refuse(casefile.CodeNeeds, textNotEarlier(d.minute(d.c.Arrived)), casefile.StatedName)
 	case asked.Stated.After(d.c.Opened):
 		return d.correctSupply(e)
-	case d.c.CameByTransfer(): // its desk would be charged with the time that the other district took
+	// The case came from another district. An earlier receipt would charge this district with the time that the other
+	// district took.
+	case d.c.CameByTransfer():
 		return d.refuse(casefile.CodeNeeds, textReceiptOfSuccessor, casefile.StatedName)
 	case asked.Stated.Equal(d.c.Arrived):
 		return d.refuse(casefile.CodeNeeds, textSameReceipt, casefile.StatedName)
@@ -120,8 +142,12 @@ func (d *decider) receiveEarlier(e *journal.Entry) error {
 	return d.emitAndMigrate(e)
 }
 
-// correctSupply completes and emits the draft that corrects when the applicant came. Waits do not overlap, so the stated
-// time tells which of them is meant.
+// correctSupply corrects the time at which the applicant came with requested documents. The new time is
+// e.Correction.Stated. The function recalculates the timers that started or resumed when the applicant came, and emits
+// the draft entry e.
+//
+// A case may have waited for the applicant several times. The waits do not overlap, so the new time identifies the
+// wait. A time outside every wait is refused.
 func (d *decider) correctSupply(e *journal.Entry) error {
 	stated := e.Correction.Stated
 	i := slices.IndexFunc(d.c.Fold.Supplies, func(s casefile.Supply) bool {
@@ -145,8 +171,12 @@ func (d *decider) correctSupply(e *journal.Entry) error {
 	return d.emitReceipt(e)
 }
 
-// keptStart returns the earlier time from which a run of a timer that the draft starts is counted, or zero. A first
-// run that reception starts counts from the receipt. Any other run may count from when the applicant came.
+// keptStart returns the time to which a timer is backdated when the draft entry e starts it, or zero if the timer
+// counts from e. The run parameter is 1 for the timer's first start, 2 for its second, and so on.
+//
+// A timer that first starts when the application is opened or accepted counts from the real time of receipt. That time
+// may be stated by an officer, be inherited from an earlier case, or be the case's arrival by transfer. Any other timer
+// is backdated only if e states when the applicant came with requested documents.
 func (d *env) keptStart(e *journal.Entry, timer string, run int) time.Time {
 	switch {
 	case run == 1 && !d.c.Started():
@@ -159,13 +189,17 @@ func (d *env) keptStart(e *journal.Entry, timer string, run int) time.Time {
 	return e.StatedSupply()
 }
 
-// backlogWithin is how long after first adopting a procedure a district may enter the cases that it received before.
+// backlogWithin is how long a district has, after first adopting a procedure, to enter the applications that it
+// received before the adoption (its backlog).
 var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// isBacklog reports whether the draft dates the receipt before the district first adopted the procedure, for a case
-// that was opened soon after that adoption. Nobody could have entered such a case sooner. A stated receipt that is
-// dated further back does not become a backlog. Since rules edition 6, no correction ends a backlog, and postponing a
-// receipt, as to the day on which the applicant supplied documents, makes none.
+// isBacklog reports whether the case counts as backlog once the draft entry e has corrected its time of receipt. A
+// backlog case was received before the district first adopted the procedure, and opened within backlogWithin of that
+// adoption. It could not have been entered sooner, so nobody is charged with the delay.
+//
+// A case becomes backlog only if its recorded time of receipt is still that of its opening, and e moves that time
+// earlier. It then stays backlog after later corrections. The replay of an entry from before release 0.6.0 follows
+// slightly different rules.
 func (d *env) isBacklog(e *journal.Entry) bool {
 	stated := e.Correction.Stated
 	keepsItsKind := d.c.Fold.IsBacklog || stated.After(d.c.Arrived)
@@ -177,43 +211,55 @@ func (d *env) isBacklog(e *journal.Entry) bool {
 	return !goesFurtherBack && d.isBacklogOpen(stated, d.c.Opened)
 }
 
-// needsNoHead reports whether the draft enters a backlog while there is time to do so. Stated later, such a receipt
-// could turn the office's own delay into nobody's, so a head confirms it.
+// needsNoHead reports whether e, a correction of the time of receipt, takes effect without a head's confirmation. Such
+// a correction could hide the office's own delay, so only backlog is exempt.
+//
+// Backlog means applications that were received before the district adopted the procedure. Their time of receipt may be
+// corrected once without confirmation, within backlogWithin of the adoption.
 func (d *env) needsNoHead(e *journal.Entry) bool {
 	isFirstStatement := d.c.Pending == nil && d.c.Arrived.Equal(d.c.Opened)
 	return isFirstStatement && d.isBacklog(e) && d.isBacklogOpen(e.Correction.Stated, e.At)
 }
 
-// isBacklogOpen reports whether a receipt precedes the district's first adoption of the procedure, and at is within
-// backlogWithin of that adoption.
+// isBacklogOpen reports whether an application can still be entered as backlog. The two arguments say when the
+// application was received and when it is being entered.
+//
+// An application is backlog if it was received before the district first adopted the procedure. It must be entered
+// within backlogWithin (10 working days) of the adoption. For example, with a five-day week and an adoption on Monday 2
+// March, the last day is Monday 16 March.
 func (d *env) isBacklogOpen(receipt, at time.Time) bool {
 	wasAdoptedBefore := len(d.org.VersionsBefore(d.m.Name, receipt)) > 0
 	if wasAdoptedBefore {
 		return false
 	}
 
-	// The adoption is the first record after which a version is in force. It is zero if there is none. At sees only
-	// the records strictly before an instant, so a tick is added to include the one at adopted.
+	// Find the first configuration change after which a version is in force; adopted is zero if there is none. org.At
+	// sees only the changes strictly before its argument, so add a tick to include the change at adopted.
 	adopted := d.org.NextChange(receipt)
 	for !adopted.IsZero() && d.org.At(adopted.Add(calendar.Tick)).Version(d.m.Name) == 0 {
 		adopted = d.configLogRecordAfter(adopted)
 	}
-	// There is no backlog if the district has never adopted the procedure, because no receipt is before the zero time,
-	// or if the case was received at the very instant of the adoption.
+	// Backlog must have been received strictly before the adoption. This test also returns false if the district has
+	// never adopted the procedure, because adopted is then zero.
 	if !receipt.Before(adopted) {
 		return false
 	}
 
 	last, _, err := d.cal.Due(backlogWithin, adopted, nil)
-	if err != nil { // the calendar does not cover those days, so the exemption of a backlog cannot be shown to apply
+	if err != nil { // the calendar does not cover those days, so the case cannot be shown to be backlog
 		return false
 	}
 	return d.cal.DateOf(at) <= d.cal.DueDate(last) // the last day counts in full, even after closing time
 }
 
-// declineReceipt emits the draft that declines an earlier receipt. A case that cannot leave the version
-// of that receipt stays on it, but only if a head declines. Otherwise whoever opens a case could choose
-// its version unseen.
+// declineReceipt emits the draft entry e, which declines a requested correction of the time of receipt.
+//
+// An officer who states an earlier receipt while opening a case gives the case the procedure version of that time,
+// before any head has confirmed it. Declining the time therefore migrates the case to d.cmd.Versions.IfDeclined, if
+// possible.
+//
+// If the case would keep the earlier version, the requester may not decline their own request, unless there is no head
+// above them. Otherwise an officer could choose a case's version without a head seeing it.
 func (d *decider) declineReceipt(e *journal.Entry) error {
 	// The migration may be refused after the draft is emitted, so try both on copies first.
 	draft := *e
@@ -234,7 +280,9 @@ func (d *decider) declineReceipt(e *journal.Entry) error {
 	return d.emitAndMigrate(e)
 }
 
-// previewDeclinedReceipt tries on a copy of the case the draft that declines its earlier receipt.
+// previewDeclinedReceipt returns what would happen if the pending correction of the time of receipt were declined,
+// which may migrate the case to another procedure version. It works on a copy of the case, and uses only At and For of
+// the draft entry e.
 func (d *env) previewDeclinedReceipt(e *journal.Entry) (*Preview, error) {
 	trial := d.fork()
 	draft := trial.draft(e.At, journal.CorrectionDeclined)
@@ -247,8 +295,11 @@ func (d *env) previewDeclinedReceipt(e *journal.Entry) (*Preview, error) {
 	return &Preview{Event: journal.EventReceivedEarlier, After: trial.c}, nil
 }
 
-// emitAndMigrate emits the draft that decides when the case was received, and migrates the case to the
-// version of that time. It may refuse after it has emitted, so it must be tried on a fork first.
+// emitAndMigrate emits the draft entry e, which carries out or declines a correction of the time of receipt. A case
+// follows the procedure version that was in force when it was received, so e may change the version. If d.cmd.Versions
+// says so and the case is open, emitAndMigrate then migrates the case.
+//
+// It may return a refusal after it has emitted e, so it must first be tried on a copy of the case (see fork).
 func (d *decider) emitAndMigrate(e *journal.Entry) error {
 	to := d.cmd.Versions.For(e.Kind)
 	if to == nil || d.c.Ended() {
@@ -269,7 +320,9 @@ func (d *decider) emitAndMigrate(e *journal.Entry) error {
 	return err
 }
 
-// emitReceipt emits the draft that decides a time of receipt, and lifts the expiries that a later time refutes.
+// emitReceipt emits the draft entry e, which carries out or declines a correction of the time of receipt. If e moves
+// that time later, due dates may move later too, so emitReceipt also retracts the recorded expiries that no longer
+// hold.
 func (d *decider) emitReceipt(e *journal.Entry) error {
 	if err := d.emit(e); err != nil {
 		return err
@@ -280,15 +333,18 @@ func (d *decider) emitReceipt(e *journal.Entry) error {
 	return d.retractCorrected()
 }
 
-// migrateForReceipt migrates the case to the version that its time of receipt calls for. Unlike in an ordinary
-// migration, the first due dates may change too, and the case may turn out to be overdue. If the engine would then move
-// the case at once, it refuses, although it has emitted the migration by then: a correction must not trigger an
-// automatic move.
+// migrateForReceipt migrates the case to the procedure version that was in force at its time of receipt, after a
+// correction of that time was carried out or declined. The to parameter is that version, and the by parameter is
+// recorded as the author of the migration. Unlike an ordinary migration, this may change the original due dates, and
+// may make the case overdue.
+//
+// It returns a refusal if the migration would trigger an automatic transition, which a correction must never do. The
+// migration has been emitted by then, so try it on a copy of the case first.
 func (d *decider) migrateForReceipt(to *procedure.Machine, by string, now time.Time) error {
 	d.setView(now)
 
-	// The version need not be in force any more, but the district must have run it once. An audit supplies whatever
-	// version the journal names, so it is also checked to be another version of the same procedure.
+	// The version need not be in force any more, but the district must have adopted it at some time. An audit supplies
+	// whatever version the journal names, so also check that it is another version of the same procedure.
 	isOtherVersion := to.Name == d.m.Name && to.Version != d.m.Version
 	if !isOtherVersion || !slices.Contains(d.org.VersionsBefore(d.m.Name, now), to.Version) {
 		return d.refuseMigration("not_in_force", textNeverRan)
@@ -314,8 +370,9 @@ func (d *decider) migrateForReceipt(to *procedure.Machine, by string, now time.T
 	return d.fireTimersUnmoved(now)
 }
 
-// recalculateFirstDues lets the limits that the draft of a migration changes set the first due dates too. An ordinary
-// migration keeps those.
+// recalculateFirstDues recalculates the original due dates (FirstDue) when a corrected time of receipt migrates the
+// case to another procedure version. An ordinary migration keeps those dates, but this case should have had the new
+// limits from the start. It updates the timer changes in e, the draft of the migration.
 func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
@@ -335,7 +392,12 @@ func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 	return nil
 }
 
-// recalculateFromReceipt adds the changes of a timer, of which one run depends on the receipt that the draft corrects.
+// recalculateFromReceipt recalculates the due dates of the named timer because the draft entry e corrects a time of
+// receipt, and appends the timer changes to e. If the timer counts the case's total time, the current step may be
+// adjusted too; see refitRest.
+//
+// Each start of a timer begins a new run, numbered from 1. The run parameter says which run started or resumed at the
+// time of receipt.
 func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int) error {
 	timer := d.draftTimer(e, name)
 	change := sla.Change{
@@ -357,8 +419,8 @@ func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int)
 	if !timer.FirstStarted.Equal(firstStarted) {
 		change.FirstDue = e.DueByReceipt(timer.FirstDue, dates.First)
 	}
-	// A later run counts from its own start, and an "until" limit ends on the date of its field, so the receipt does not
-	// affect their due dates.
+	// The receipt does not affect the due date of a later run, which counts from its own start, or of an "until" limit,
+	// which ends on the date in a field.
 	if timer.Run == run && timer.Limit.Until == "" {
 		change.Due = e.DueByReceipt(timer.Due, dates.Due)
 		change.Target = e.DueByReceipt(timer.Target, dates.Target)
@@ -376,8 +438,12 @@ func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int)
 	return d.refitRest(e, change.Due)
 }
 
-// refitRest lets a current step that has the rest of the total end on the total's corrected due date. The step stays
-// as it is during a pause, and if the total had run out before it began.
+// refitRest keeps the current step in line with the case after a corrected time of receipt has moved the case's due
+// date to totalDue. Some steps have no time of their own, and get whatever is left of the case's total
+// ([sla.Limit.IsRest]). For such a step, refitRest adds a timer change to the draft entry e, so that the step is due at
+// totalDue too.
+//
+// The step keeps its limit if it is paused, or if it would be left with no working time.
 func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 	totalPast := d.draftTimer(e, d.m.TotalName()).Past
 	step := d.draftTimer(e, sla.StepTimer)
@@ -407,13 +473,15 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 		return err
 	}
 
-	// An earlier receipt excuses nobody, so it does not put off a date that was missed.
+	// Moving the receipt earlier gives the office less time, so it must not postpone a due date that the step has
+	// missed.
 	putsOffMissedDate := step.Expired && calendar.IsLater(dates.Due, step.Due)
 	if putsOffMissedDate && !e.PostponesReceipt() && !d.isBeforeEdition6() {
 		return nil
 	}
 
-	// An expiry of the step's present limit is left to retractCorrected.
+	// An expired step runs again if its new due date is in the future. But if the journal records the expiry of the
+	// current limit itself (HasOwnExpiry), leave it to retractCorrected to undo that expiry.
 	runsAgain := step.Expired && dates.Due.After(e.At) && !d.c.Fold.HasOwnExpiry(step)
 	e.TimerChanges = append(e.TimerChanges, sla.Change{
 		Timer:      sla.StepTimer,
@@ -431,8 +499,12 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 	return nil
 }
 
-// refitPastRest lets the missed limits of a step with the rest of the total end with the total's recounted ones, where
-// one extension has replaced both. Otherwise the step would stay late by the receipt that the draft refutes.
+// refitPastRest postpones the missed former due dates of a step when the draft entry e moves the time of receipt later.
+// Otherwise the step would stay on record as late because of the wrong time of receipt.
+//
+// It is for a step that is due when the whole case is due. Suppose that both were due on 10 March and were extended on
+// 11 March. If the correction moves the case's former due date to 12 March, refitPastRest moves the step's there too.
+// The totalPast parameter holds the case's former limits, already recalculated.
 func refitPastRest(e *journal.Entry, step *sla.Timer, totalPast []sla.PastLimit) {
 	for i, past := range step.Past {
 		isReplacedWithIt := func(other sla.PastLimit) bool { return other.Seq == past.Seq }
@@ -448,8 +520,11 @@ func refitPastRest(e *journal.Entry, step *sla.Timer, totalPast []sla.PastLimit)
 	}
 }
 
-// recalculatePastLimits adds the recount of the limits of a run that were replaced before the receipt was stated.
-// Otherwise a restart or an extension would hide whether they had run out.
+// recalculatePastLimits recalculates the former due dates of timer t when the draft entry e corrects a time of receipt,
+// and appends the changes to e. A former due date is one that an extension or a restart has replaced. It still matters,
+// because it shows whether the work was late by then.
+//
+// Each start of a timer begins a new run, numbered from 1. Only the dates of the given run are recalculated.
 func (d *decider) recalculatePastLimits(e *journal.Entry, t *sla.Timer, run int) error {
 	for i := range t.Past {
 		past := &t.Past[i]
@@ -469,8 +544,9 @@ func (d *decider) recalculatePastLimits(e *journal.Entry, t *sla.Timer, run int)
 	return nil
 }
 
-// receiver returns the officer who opened the case, in the unit and role in which they did so. If
-// no officer opened it, the one who asked for the correction stands in their place.
+// receiver returns who is charged with the delay between the real receipt of an application and its entry in the
+// system. That is the officer who opened the case, with the unit and role that they had then. If no officer opened the
+// case, it is the officer who asked to correct the time of receipt.
 func (d *env) receiver(asked *journal.Correction) journal.Assignee {
 	for _, action := range d.c.Fold.Actions {
 		if action.Event != journal.EventOpen {
@@ -481,7 +557,7 @@ func (d *env) receiver(asked *journal.Correction) journal.Assignee {
 		}
 	}
 
-	// The requester's post is the one that they had when they asked.
+	// Use the unit and role that the requester had at the time of the request.
 	org := d.view
 	if d.c.Pending != nil {
 		org = d.org.At(d.c.Pending.At)
@@ -489,7 +565,9 @@ func (d *env) receiver(asked *journal.Correction) journal.Assignee {
 	return postOf(d.m, org, cmp.Or(asked.For, asked.By), d.m.Open.By)
 }
 
-// postOf returns an officer in the first of the roles that they have in a unit bound to it, or zero.
+// postOf looks up the role and unit in which an officer works on procedure m, and returns them with the officer as an
+// Assignee. It tries the given roles in order, and considers only the units that are bound to each role. It returns the
+// zero Assignee if none matches.
 func postOf(m *procedure.Machine, org *organisation.View, officer string, roles []string) journal.Assignee {
 	for _, role := range roles {
 		for _, unit := range org.BoundUnits(m.Name, role) {

@@ -13,7 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// lastTimeToReopen is [casefile.Case.ReopenUntil] as of now. Before rules edition 6, only the case's own calendar counted.
+// lastTimeToReopen returns the deadline for reopening the ended case; see [casefile.Case.ReopenUntil]. The deadline is
+// counted in working days, so days off that were added to the district's calendar after the ending extend it. Releases
+// before 0.6.0 ignored those days, and so does the replay of their entries.
 func (d *env) lastTimeToReopen(now time.Time) time.Time {
 	if d.calendars == nil || d.isBeforeEdition6() {
 		return d.c.ReopenUntil(d.cal, d.cal)
@@ -21,7 +23,11 @@ func (d *env) lastTimeToReopen(now time.Time) time.Time {
 	return d.c.ReopenUntil(d.cal, cmp.Or(d.calendars.CalendarAt(now), d.cal))
 }
 
-// checkReopen returns why a case cannot be reopened, or a zero text.
+// checkReopen returns why c cannot be reopened, or a zero text if its ending allows that. The deadline for reopening is
+// checked later, by reopen.
+//
+// A case that was voided, or that ended as it was opened, has no earlier state to restore. A transferred case now
+// belongs to another district. A case that its parent ended is reopened by reopening the parent.
 func checkReopen(c *casefile.Case) i18n.Text {
 	switch {
 	case !c.Ended():
@@ -36,8 +42,11 @@ func checkReopen(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// reopenNeeds lists the documents that the case was waiting for. They are required if the case lapsed, which means
-// that the engine ended it.
+// reopenNeeds returns the documents that a command to reopen c accepts: those that c was awaiting from the applicant
+// when it ended (Case.Lacks). It returns nil if c was not waiting for the applicant.
+//
+// The documents are required if the engine ended the case, as when the wait ran out, because the reopened case would
+// end again at once without them. Otherwise they are optional.
 func reopenNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	before := c.BeforeEnding()
 	if before == nil || !awaitsApplicant(m, before) {
@@ -52,15 +61,16 @@ func reopenNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	return needs
 }
 
-// reopenFields asks when the applicant came, if the case was waiting for them. The answer is required if the case
-// lapsed, because it would otherwise lapse again at once.
+// reopenFields returns the form field that asks when the applicant came, for reopening a case that ended while it was
+// waiting for the applicant. It returns nil for any other case. The field is required if the case lapsed (the engine
+// ended it), because the reopened case would otherwise lapse again at once.
 func (d *env) reopenFields(now time.Time) []Field {
 	before := d.c.BeforeEnding()
 	if before == nil || !awaitsApplicant(d.m, before) {
 		return nil
 	}
 
-	// checkOwnFields takes only a past time, and a wait that began at this very instant has none.
+	// checkOwnFields accepts only a past time, so offer no field if the wait began at this very instant.
 	from, until := d.supplyBounds(before, now)
 	until = calendar.Earliest(until, now.Add(-calendar.Tick))
 	if until.Before(from) {
@@ -74,7 +84,8 @@ func (d *env) reopenFields(now time.Time) []Field {
 	return []Field{field}
 }
 
-// mayReopen reports whether an officer ended the case and still serves, or may ask to correct its values.
+// mayReopen reports whether officer may ask to reopen the ended case. The officer who ended the case may, if still on
+// the staff, and so may anybody who can ask to correct its values.
 func (d *env) mayReopen(officer string) bool {
 	if officer == d.c.Fold.Ending.Actor && d.view.IsServing(officer) {
 		return true
@@ -82,12 +93,14 @@ func (d *env) mayReopen(officer string) bool {
 	return d.receivedOrHolds(officer)
 }
 
-// reopen completes and emits the draft that restores the case to before its ending, and fires the timers that fell
-// due since. The draft's Stated and Documents, if any, say when the applicant ended the wait, and with which
-// documents. It may refuse after it has emitted. That leaves no entry behind, because previewCorrection first tries the
-// reopening on a copy of the case.
+// reopen restores an ended case to how it was just before it ended, by completing and emitting the draft entry e. It
+// then fires the timers that have fallen due since. If the case was waiting for the applicant, e.Correction.Stated and
+// e.Documents may say when the applicant came and with which documents, and the wait then ends at that time.
+//
+// reopen may return a refusal after it has emitted e. No entry is left behind, because previewCorrection first tries
+// the reopening on a copy of the case.
 func (d *decider) reopen(e *journal.Entry) error {
-	if e.Child.ID != "" { // the engine asked for this, because that child was reopened
+	if e.Child.ID != "" { // the engine requested this rollback, because that child case was reopened
 		return d.returnToWait(e)
 	}
 	now := e.At
@@ -95,16 +108,16 @@ func (d *decider) reopen(e *journal.Entry) error {
 	before := d.c.BeforeEnding()
 
 	switch until := d.lastTimeToReopen(now); {
-	case now.After(until): // until is zero if there is no snapshot
+	case now.After(until): // until is zero if there is no ending to undo
 		return withUntil(d.refuse(casefile.CodeFinal, textReopenTooLate(d.minute(until))), until)
-	case d.cmd.IsFollowed: // a later case has taken the application up, and reopening would make two cases of it
+	case d.cmd.IsFollowed: // a later case continues the application, so reopening would leave two cases for it
 		return d.refuse(casefile.CodeFinal, textFollowed)
 	}
 	if err := d.checkSupply(e, before); err != nil {
 		return err
 	}
 
-	// Both read the ending, which restore removes.
+	// Compute these two first, because they read the ending, which restore removes.
 	e.Gap = d.gapSinceEnding(before, now)
 	hasChildEnded := d.c.HasChildEndedSince(before)
 	if err := d.restore(e, before); err != nil {
@@ -119,15 +132,19 @@ func (d *decider) reopen(e *journal.Entry) error {
 	return d.fireTimersWithoutTransition(now, hasChildEnded)
 }
 
-// restore completes and emits the draft that restores a snapshot. If the decider has the district's register, it then
-// applies the current calendar and organisation to the case. Last comes any extension by the case's parent that arrived
-// after the case had ended.
+// restore rolls the case back to an earlier snapshot, by completing and emitting the draft entry e. It then reapplies
+// three things that the snapshot may lack:
+//
+//   - changes to the district's calendar and organisation;
+//   - the effects of a correction that moved the time of receipt later;
+//   - an extension that the parent case sent while this case was ended.
 func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 	e.TakesBack = before.Seq + 1
 	e.To = before.State
 	e.Wait = before.Wait
 	e.Assignee = d.withUnitDetails(before.Assignee)
-	if d.isShutOut(e.Assignee.Officer) { // the officer has been excluded, or may no longer read this confidential case
+	// The officer may since have been barred from a confidential case, or have lost access to it.
+	if d.isShutOut(e.Assignee.Officer) {
 		e.Assignee = e.Assignee.WithOfficer("")
 	}
 	d.notifyOfReopening(e, before)
@@ -136,15 +153,15 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 		return err
 	}
 
-	// The snapshot has the calendar and the holder of its own time. Decide, unlike DecideIn, has one calendar and follows
-	// no changes of the register.
+	// The snapshot has the calendar and the assignee of its own time, so update them. d.calendars is nil under Decide,
+	// which ignores configuration changes.
 	now := e.At
 	if d.calendars != nil {
 		if _, err := d.applyConfigLogChange(now); err != nil {
 			return err
 		}
 	}
-	if d.c.Fold.HasPostponedReceipt { // the snapshot has brought the lifted expiries back
+	if d.c.Fold.HasPostponedReceipt { // the snapshot has brought back the expiries that were retracted
 		if err := d.retractCorrected(); err != nil {
 			return err
 		}
@@ -152,8 +169,11 @@ func (d *decider) restore(e *journal.Entry, before *casefile.Case) error {
 	return d.followMissedExtension(now)
 }
 
-// gapSinceEnding returns the time since the ending. It is charged to the officer who ended the case or, if none did, to
-// the last holder. It counts as a wait if the case was waiting or suspended, or if the applicant ended it.
+// gapSinceEnding returns the period for which a case was closed by mistake, from its ending until now, when it is
+// reopened. The before parameter is the case just before it ended.
+//
+// The period is charged to the officer who ended the case or, if no officer did, to the last assignee. It counts as
+// waiting rather than working time if the case was waiting or suspended, or if the applicant ended it.
 func (d *env) gapSinceEnding(before *casefile.Case, now time.Time) journal.Gap {
 	gap := journal.Gap{From: d.c.StepTimer.Stopped, To: now, Assignee: before.Assignee, Wait: string(before.Wait)}
 
@@ -170,7 +190,9 @@ func (d *env) gapSinceEnding(before *casefile.Case, now time.Time) journal.Gap {
 	return gap
 }
 
-// postAtEnding returns the post in which an officer ended the case at the given time. holder had the case until then.
+// postAtEnding returns the officer who ended the case, with the unit and role that they had at the ending. If the case
+// is reopened, they are charged with the time for which it was closed. An officer may have several roles, so the unit
+// and role of the case's last assignee are preferred.
 func (d *env) postAtEnding(officer string, assignee journal.Assignee, ended time.Time) journal.Assignee {
 	org := d.org.At(ended)
 	if org.HasRole(officer, assignee.Unit, assignee.Role) {
@@ -185,17 +207,20 @@ func (d *env) postAtEnding(officer string, assignee journal.Assignee, ended time
 		return post
 	}
 
-	// An officer without a role in the procedure stood in for the holder.
+	// An officer with no role in the procedure acted as the assignee's substitute, so charge the assignee.
 	return assignee
 }
 
-// awaitsApplicant reports whether the case waits for the applicant, and one move follows the wait.
+// awaitsApplicant reports whether c is waiting for the applicant, is not suspended, and has exactly one transition with
+// which to continue once the applicant has come; see [procedure.Machine.SupplementTransition].
 func awaitsApplicant(m *procedure.Machine, c *casefile.Case) bool {
 	return c.Wait == procedure.WaitsForApplicant && !c.Suspended() && m.SupplementTransition(m.State(c.State)) != nil
 }
 
-// checkSupply checks what a reopening says about the wait that the case was in: the applicant came
-// within it, and brought everything that was requested.
+// checkSupply validates the claim, in the reopening e, that the applicant did bring the requested documents in time.
+// The before parameter is the case just before it ended, and before.Lacks names those documents. The stated time must
+// lie within the wait for the applicant, and e must include every requested document. A reopening with neither a time
+// nor documents makes no such claim, and passes.
 func (d *env) checkSupply(e *journal.Entry, before *casefile.Case) error {
 	stated := e.Correction.Stated
 	if stated.IsZero() && len(e.Documents) == 0 {
@@ -214,8 +239,11 @@ func (d *env) checkSupply(e *journal.Entry, before *casefile.Case) error {
 	return nil
 }
 
-// supplyBounds returns when, at the earliest and at the latest, the wait of a case may be stated to
-// have ended.
+// supplyBounds returns the range of times, from and until, that an officer may give for when the applicant brought the
+// requested documents. Case c must be waiting for the applicant.
+//
+// The range begins when the wait began or last resumed. It ends at the wait's deadline, or at the present time if no
+// deadline has passed.
 func (d *env) supplyBounds(c *casefile.Case, now time.Time) (from, until time.Time) {
 	until = now
 	if due := d.correctedWaitDue(c, now); !due.IsZero() && due.Before(now) {
@@ -224,8 +252,9 @@ func (d *env) supplyBounds(c *casefile.Case, now time.Time) (from, until time.Ti
 	return c.WaitingSince(), until
 }
 
-// correctedWaitDue returns when the wait of a case ends under the calendar in force, which may have been corrected
-// since the case lapsed. A correction never shortens the wait here.
+// correctedWaitDue returns the deadline of c's wait for the applicant under the calendar in force at now, or zero if
+// the wait has none. The calendar may have been corrected since the wait ran out, for example to add a holiday. The
+// result is never earlier than the recorded deadline.
 func (d *env) correctedWaitDue(c *casefile.Case, now time.Time) time.Time {
 	if d.calendars == nil || c.StepTimer.Due.IsZero() {
 		return c.StepTimer.Due
@@ -235,10 +264,11 @@ func (d *env) correctedWaitDue(c *casefile.Case, now time.Time) time.Time {
 	return calendar.Later(c.StepTimer.Due, due)
 }
 
-// endWaitAt ends the wait for the applicant at an earlier instant, and lifts what was recorded
-// about the wait since. The holder then owes the move that follows it.
+// endWaitAt ends the wait for the applicant at a past time, in a case that has just been reopened. An officer has
+// stated that the applicant supplied the requested documents at that time. Later warnings and expiries of the wait are
+// retracted, and it becomes the assignee's turn to act.
 func (d *decider) endWaitAt(stated time.Time) error {
-	// Range over a copy, because lifting a deadline removes it from the list.
+	// Range over a copy, because retracting a deadline removes it from the list.
 	for _, passed := range slices.Clone(d.c.Fold.Deadlines) {
 		if passed.Timer == sla.StepTimer && passed.At.After(stated) {
 			if err := d.retractDeadline(&passed); err != nil {
@@ -251,10 +281,13 @@ func (d *decider) endWaitAt(stated time.Time) error {
 	return d.endWait(d.draftAlarm(&alarm{at: stated}, journal.Supplied))
 }
 
-// fireTimersWithoutTransition fires the due timers after a reopening, and refuses it if the engine then moves the case at
-// once. The head confirms a return to the restored step, and not what a limit that ran out meanwhile would do, such as
-// ending the case again. The applicant's documents, the parent's notice or another office's steps may move the case,
-// and so may the end of a child if hasChildEnded is set.
+// fireTimersWithoutTransition fires the timers that are due in a case that has just been reopened. It refuses the
+// reopening if a time limit then moves the case on at once, for example by ending it again. The head has confirmed only
+// a return to the restored step.
+//
+// Transitions with other causes are allowed, such as the arrival of the applicant's documents or a notice from the
+// parent case. A transition that follows the end of a child case is allowed only if hasChildEnded is true. That flag
+// means that a child may have answered since the restored step.
 func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool) error {
 	entriesBefore := len(d.out.Entries)
 	wasWaiting := awaitsApplicant(d.m, d.c)
@@ -263,21 +296,22 @@ func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool)
 		return err
 	}
 
-	// Only the first move of the procedure is judged. If it is allowed, so is whatever the engine does after it.
+	// Check only the first transition. If it is allowed, so is whatever the engine does after it.
 	for i := entriesBefore; i < len(d.out.Entries); i++ {
 		fired := &d.out.Entries[i]
 		if !fired.IsTransition() { // an expiry or a warning, for example, leaves the case in the restored step
 			continue
 		}
-		// No time limit causes these entries. They make the requests that the values of the restored case call for, or
-		// take it back to wait for one. To is empty unless the entry enters a state.
+		// Skip the entries of followFacts, which no time limit causes. They request the opinions that the restored
+		// values require, or move the case back to wait for them. To is empty unless the entry enters a state.
 		if fired.FollowsFacts() {
 			state = d.m.State(cmp.Or(fired.To, state.Name))
 			continue
 		}
 
-		// The engine fires only moves of the state, so the test for nil is a safeguard. If it fires one that is not
-		// automatic, the parent's notice or the answer of an office that had the steps has called for it.
+		// Allow a transition that the requested documents triggered (TriggerSupplied). Also allow one that is not
+		// declared as automatic: the engine makes those only on the parent's notice, or on the answer of an office that
+		// performed the step. The nil check is a safeguard.
 		trans := state.Transition(fired.Event)
 		if trans == nil || !trans.Automatic() || trans.After.Kind == procedure.TriggerSupplied {
 			return nil // no time limit has moved the case
@@ -306,7 +340,7 @@ var (
 	openAnew             = i18n.T("; open a new case and record the earlier time of receipt there")
 )
 
-// minute formats an instant for a reason.
+// minute formats t for a refusal message, as the time of day (to the minute) and the date in the district's time zone.
 func (d *env) minute(t time.Time) string { return d.cal.Zone().Format(t, "15:04 {date}") }
 
 func textReopenTooLate(at string) i18n.Text {

@@ -10,36 +10,41 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Reopening a case also affects its parent and children, each in a separate decision.
+// This file decides what reopening an ended case does to its parent and its children. Each related case is told by a
+// delivery (a command that the engine sends from one case to another), and handles it in a separate decision.
 //
-//   - The parent of a reopened child records that, takes back the values that the child returned, and
-//     waits for it again.
-//   - A parent that has moved or ended since keeps those values, and never returns by itself. The engine asks
-//     the head of the unit that has it then, who has ten working days to confirm; after that, whoever may ask
-//     for a correction may decline. Meanwhile the case goes on, but it is in doubt ([casefile.Case.IsRollbackPending]).
-//     Once confirmed, the case returns to the visit in which the child had ended, and its timers
-//     count as if it had never left. Later moves and what they issued are cancelled, and the children that they
-//     requested are recalled. The time that each holder had the case, and a step that was late, stay on record.
-//   - A child records a notice of its parent even if it has ended, so a repeated delivery changes nothing after a
-//     reopening either. The reopened child follows an extension that had found it ended, but no recall or suspension.
-//   - Reopening a parent reopens the children that its ending closed, with their former due dates. A time
-//     limit that ran out in between does not end such a child, unless it only waited for a date.
+//   - When a child is reopened, the parent records that, removes the values that the child had returned, and waits for
+//     the child again.
+//   - If the parent has moved on or ended since the child ended, the parent keeps those values. The engine then asks
+//     the head of the parent's unit whether to roll the parent back; it never does so automatically. The head has ten
+//     working days to confirm. After that, anyone who may request a correction may decline. Meanwhile the parent
+//     carries on; see [casefile.Case.IsRollbackPending].
+//   - A rollback restores the parent to the state visit during which the child ended, and its timers count as if it had
+//     never left. Later transitions and the documents that they issued are cancelled, and the children that they
+//     requested are recalled. The time that each assignee spent, and any late step, stay on record.
+//   - A child records a notice from its parent even after the child has ended, so that a repeated delivery has no
+//     effect after a reopening. A reopened child applies an extension that arrived while it was ended, but not a recall
+//     or a suspension.
+//   - Reopening a parent reopens the children that were closed because the parent ended. They get their former due
+//     dates. A time limit that expired in the meantime does not end such a child, unless the child was only waiting for
+//     a date.
 
-// childReopened records in a parent that a child's ending was undone. If the parent has left the visit in which it
-// learned of that ending, fireTimers may then ask its head whether it returns.
+// childReopened handles the engine's message that a child of this case has been reopened. It emits a ChildReopened
+// entry, after which the child counts as open again. If the case has changed state since the child ended, fireTimers
+// may then ask the unit's head whether to roll the case back. A repeated or outdated message is ignored.
 func (d *decider) childReopened(now time.Time) error {
 	sender := d.cmd.Sender
 	child := d.c.Child(sender.Case)
 	if child == nil {
 		return fmt.Errorf("%w: %s", ErrNotRelated, journal.EventChildReopened)
 	}
-	if child.Open() || sender.Seq <= child.Heard { // no ending to undo, or a repeated or outdated delivery
+	if child.Open() || sender.Seq <= child.Heard { // no ending to undo, or a repeated or outdated message
 		return nil
 	}
 
-	// WasActedOn makes the engine ask the head, so it is set only if a return could help. A case that is still in that
-	// visit has nothing to return from, and no case waits for mere advice or a request that is not current. A head
-	// who has declined has decided, and a return must not reopen a case for which that is too late.
+	// WasActedOn makes the engine ask the head for a rollback, so set it only if a rollback could help. It cannot help
+	// if the case has not changed state since the child ended, or does not depend on the child's answer. Nor is the
+	// head asked again after declining, or once it is too late to reopen the case.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.Fold.VisitSeq
 	isTooLate := d.c.Ended() && now.After(d.lastTimeToReopen(now))
@@ -49,21 +54,23 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child = journal.RelativeEvent{ID: child.ID, Seq: sender.Seq}
 	e.Child.WasActedOn = hasMovedOn && d.c.Heeds(child) && !child.IsReturnDeclined && !isTooLate
 
-	// Replied means that the child was open when it was told that it is no longer needed. If it had ended by itself
-	// when that notice was undone, it has yet to learn that it is needed again. An ended parent does not need it, and
-	// neither does one that has replaced or recalled the request.
+	// Replied means that this case once told the child that it was no longer needed. The child may have missed the
+	// withdrawal of that notice because it had ended by itself, so tell it now that it is needed again. This is
+	// unnecessary if this case has ended, or has replaced or recalled the request.
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
 
-	// The case's suspension may have passed the child by: it was not sent one, or had ended when that arrived.
+	// Send the case's suspension to the child, which may have missed it while it was ended.
 	if d.c.Suspended() && d.c.WantsAnswer(child) {
 		e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Change: journal.NoticeSuspends})
 	}
 	return d.emit(e)
 }
 
-// askToReturn requests that the case return to the visit in which it learned of a child's false ending.
+// askToReturn asks the unit's head whether to roll the case back, by emitting a correction request. It is called when
+// the case has acted on the answer of its child case ch, and that child has since been reopened. The rollback would
+// return the case to where it was when ch ended.
 func (d *decider) askToReturn(ch *casefile.Child) error {
 	e := d.draft(d.c.At, journal.CorrectionRequested)
 	e.Event = journal.EventReopen
@@ -72,29 +79,32 @@ func (d *decider) askToReturn(ch *casefile.Child) error {
 	return d.emit(e)
 }
 
-// returnToWait completes and emits the draft that confirms the request of askToReturn.
+// returnToWait rolls the case back to where it was when the child case e.Child.ID ended. It is called when a head
+// confirms the rollback that askToReturn requested. It completes and emits the entry e, or refuses if the rollback is
+// no longer possible.
 func (d *decider) returnToWait(e *journal.Entry) error {
 	now := e.At
 	wait := d.c.Child(e.Child.ID).Wait
 
 	switch until := casefile.ReopenUntil(d.cal, d.c.Pending.At); {
-	case now.After(until): // the head's time to confirm counts from when the engine asked
+	case now.After(until): // the time to confirm counts from the engine's request
 		return withUntil(d.refuse(casefile.CodeFinal, textReturnTooLate(d.minute(until))), until)
-	case d.c.Fold.Ending.Actor == journal.Parent: // the case's own parent closed it, and must be reopened instead
+	// the case's own parent closed it, so that parent must be reopened instead
+	case d.c.Fold.Ending.Actor == journal.Parent:
 		return d.refuse(casefile.CodeFinal, textReopenParent)
-	case d.cmd.IsFollowed: // a later case has taken the application up, and returning would make two cases of it
+	case d.cmd.IsFollowed: // a later case continues the application, so a rollback would duplicate it
 		return d.refuse(casefile.CodeFinal, textFollowed)
-	case wait == nil: // correctWaits has discarded the snapshot, because its due dates no longer hold
+	case wait == nil: // the snapshot of the case was discarded, because its due dates no longer hold
 		return d.refuse(casefile.CodeFinal, textRecalculatedSince)
 	}
 
-	// The gap is the time since the case ended. An open case has had a holder all along, so its gap is empty.
+	// Gap records the time for which the case was closed. It is empty if the case is still open.
 	e.Gap = journal.Gap{From: now, To: now, Assignee: wait.Assignee, Wait: string(procedure.WaitsForChild)}
 	if d.c.Ended() {
 		e.Gap.From = d.c.StepTimer.Stopped
 	}
 
-	if d.c.Suspended() { // the return cancels the suspension, so the requests that it paused must go on too
+	if d.c.Suspended() { // the rollback cancels the suspension, so resume the child cases that it paused
 		if err := d.resumeRequests(e); err != nil {
 			return err
 		}
@@ -103,12 +113,13 @@ func (d *decider) returnToWait(e *journal.Entry) error {
 	if err := d.restore(e, wait); err != nil {
 		return err
 	}
-	// The child may have ended again while the head was deciding, and the case may then act on that answer.
+	// The child may have ended again while the head was deciding, so allow the transitions that follow its answer.
 	return d.fireTimersWithoutTransition(now, true)
 }
 
-// notifyOfReopening adds to the draft that restores a snapshot its notices: the children that cancelled moves have
-// requested are recalled, and those that such a move may have closed go on.
+// notifyOfReopening adds notices for the case's children to e, an entry that restores the case to an earlier snapshot.
+// Open children that were requested after the snapshot are recalled. Children that were told to stop, but that the
+// restored case needs again, are told to reopen or carry on.
 func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
@@ -116,14 +127,15 @@ func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 			continue
 		}
 
-		isRequestCancelled := i >= len(before.Children) // children are listed in the order of their requests
+		isRequestCancelled := i >= len(before.Children) // Children is in the order of request
 		switch {
 		case isRequestCancelled && child.Open():
 			e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District})
 		case !isRequestCancelled && d.isNeededAgain(child, before):
 			e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 
-			// The request has resumed in order to end, and would run out while its case is suspended again.
+			// The parent is restored to a time when it was suspended, but the child had to resume before it could end.
+			// Suspend the child again, or its time would run out during the parent's suspension.
 			if before.Suspended() && before.WantsAnswer(&before.Children[i]) && !d.isEdition4() {
 				e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Change: journal.NoticeSuspends})
 			}
@@ -131,8 +143,11 @@ func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 	}
 }
 
-// isNeededAgain reports whether a snapshot needs the answer of a child that has been given notice since, because the
-// case ended or a later request replaced the child.
+// isNeededAgain reports whether the child case ch must be told to reopen or carry on when its parent is restored to an
+// earlier snapshot.
+//
+// A child is told to stop when its parent ends, or when a later request replaces it. The result is true if ch was told
+// to stop after the snapshot, and the restored parent needs its answer.
 func (d *env) isNeededAgain(ch *casefile.Child, before *casefile.Case) bool {
 	c := d.c
 
@@ -142,7 +157,8 @@ func (d *env) isNeededAgain(ch *casefile.Child, before *casefile.Case) bool {
 		return (hadNotice && ch.Open()) || ch.IsClosedAfter(before.Seq)
 	}
 
-	// A replaced request that its office had reopened was going on, so the ending gave it its first notice.
+	// In the snapshot, a later request had already replaced ch. But the child's own office may have reopened ch, which
+	// then ran until the parent's ending told it to stop. Only such a child is needed again.
 	lacksAnswer := ch.Open() || c.HasClosed(ch)
 	if !c.Ended() || !lacksAnswer {
 		return false
@@ -151,17 +167,18 @@ func (d *env) isNeededAgain(ch *casefile.Child, before *casefile.Case) bool {
 	return was.Open() && was.WasReopened && !was.Replied
 }
 
-// parentReopened undoes in a child what its parent's end has caused.
+// parentReopened handles the engine's message that the parent of this case needs it again, usually because the parent
+// was reopened. If the parent had closed the case, parentReopened reopens the case. Otherwise it only withdraws any
+// earlier notice to stop. A repeated or outdated message is ignored.
 func (d *decider) parentReopened(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, journal.EventParentReopened)
 	}
 
-	if d.cmd.Sender.Seq <= d.c.Fold.ParentHeard { // the delivery is repeated or outdated
+	if d.cmd.Sender.Seq <= d.c.Fold.ParentHeard {
 		return nil
 	}
 
-	// A child that is still open, or whose ending the parent did not cause, only has any notice withdrawn.
 	draft := d.draft(now, journal.Notified)
 	draft.Event = journal.EventParentReopened
 	draft.Child = journal.RelativeEvent{ID: d.c.Parent.Case, Seq: d.cmd.Sender.Seq}
@@ -174,8 +191,9 @@ func (d *decider) parentReopened(now time.Time) error {
 	draft.Actor = journal.Parent
 	draft.Correction = &journal.Correction{Event: journal.EventReopen, By: journal.Parent}
 	draft.Gap = d.gapSinceEnding(before, now)
-	// The mistake was the parent's, so the gap counts as a wait and not as the work of the child's office. The test for
-	// a suspension is a safeguard, because a suspended child takes the move for its parent's end only after it resumes.
+	// The child was closed through the parent's mistake, so count the closed period as a wait for the parent, not as
+	// work of the child's office. The test for a suspension is only a safeguard: a parent cannot close a suspended
+	// child until the child resumes.
 	if !before.Suspended() {
 		draft.Gap.Wait = journal.WaitParent
 	}

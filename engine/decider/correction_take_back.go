@@ -10,27 +10,28 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// This file decides the taking back of a move.
+// This file decides when a transition can be taken back (undone).
 //
-// The person who made the last move or forward may take it back within ten minutes,
-// provided nobody has acted since. This corrects a mistake before anybody relies on it,
-// and needs no legal basis.
+// The person who made the last transition, or last forwarded the case, may take that back within ten minutes, provided
+// that nobody has acted since. This corrects a mistake before anybody relies on it, and needs no legal basis.
 //
-//   - The journal keeps both the move and its taking back (law 8). State, holder, values,
-//     documents, counts and limits return to what they were. Time is charged and due dates are
-//     computed as if the move had not been made, so it does not count towards a loop.
-//   - A move is final at once if others rely on it: it issued a document, requested a child
-//     case or ended the case. The opening is final too, because it gave out a number. So is a move that
-//     states when the applicant came, or taking it back would clear the lateness that it reveals.
-//   - A move that issues only a request for documents is not final, because the applicant's notification is held back
-//     for the same ten minutes.
-//   - A move becomes final when a time limit that it met runs out. Work handed over in time
+//   - The journal keeps both the transition and its taking back (law 8). The state, assignee, values, documents, counts
+//     and time limits return to what they were. Time is charged and due dates are computed as if the transition had not
+//     been made, so it does not count towards a loop.
+//   - A transition is final at once if others rely on it: if it issued a document, requested a child case or ended the
+//     case. The opening is final too, because it gave out a case number.
+//   - A transition that states when the applicant came is final at once, because taking it back would clear any
+//     lateness that it reveals.
+//   - A transition that issues only a request for documents is not final, because the applicant's notification is held
+//     back for the same ten minutes.
+//   - A transition becomes final when a time limit that it met runs out. Work that was handed over in time therefore
 //     never becomes late, and taking back never makes a case lapse.
-//   - Warnings, expiries and flags after the move do not make it final, since only time has passed.
-//     Any other entry does: a claim, a note, a child's end, a change of the organisation.
+//   - Later Warned, Expired, TargetMissed and Flagged entries do not make a transition final, because they only record
+//     that time has passed. Any other entry does, such as a claim, a note, the end of a child case or a reorganisation.
 
-// checkTakeBack refuses to take back the last move if the case has ended, the caller is stale, there is no such move,
-// it is final at now, or the case cannot be restored.
+// checkTakeBack returns a refusal unless the case's last transition can be taken back (undone) at now. A transition can
+// be taken back for ten minutes, unless the case has ended, somebody has acted since, or others already rely on the
+// transition. authoriseTakeBack checks who may do it.
 func (d *env) checkTakeBack(now time.Time) error {
 	if d.c.Ended() {
 		return d.refuse(casefile.CodeClosed, textEndingIsFinal)
@@ -52,36 +53,40 @@ func (d *env) checkTakeBack(now time.Time) error {
 	return d.checkRestorable(last.Before, now)
 }
 
-// checkRestorable refuses to take a move back if the case as it was before the move would have lost its holder by now,
-// or anything but a warning would have fallen due in it, such as an expiry or an automatic move. Work that was handed
-// over in time must never become late.
+// checkRestorable returns a refusal if it is no longer safe to undo the last transition. The first argument is the case
+// as it was before that transition.
+//
+// Undoing is refused if a reorganisation has since removed the earlier assignee. It is also refused if a timer or an
+// automatic transition of the earlier state would have fallen due by now. Otherwise work that was handed over in time
+// could become late.
 func (d *env) checkRestorable(before *casefile.Case, now time.Time) error {
 	snapshot := *d
 	snapshot.c = before
 	trial := snapshot.fork()
 
-	// Warnings are left out, because one that has fallen due makes nobody late.
+	// Ignore warnings, because a warning makes nobody late.
 	trial.setFacts(nil, "", before.At)
 	next, err := trial.nextAlarm(false)
 	trial.setView(now)
 
-	// The unit has been dissolved, or the officer has lost the role. That refuses whatever nextAlarm has answered.
+	// The unit has been dissolved, or the officer has lost the role. This takes precedence over nextAlarm's error.
 	if trial.reorganisedAssignee() != before.Assignee {
 		return d.refuse(casefile.CodeFinal, textReorganised)
 	}
 	if err != nil {
 		return err
 	}
-	if next.rank == rankNone || next.at.After(now) { // nothing would have fallen due without the move
+	if next.rank == rankNone || next.at.After(now) { // nothing would have fallen due without the transition
 		return nil
 	}
 
-	ranOut := next.at.Add(-calendar.Tick) // a limit's alarm is one tick after its due time
+	ranOut := next.at.Add(-calendar.Tick) // an expiry fires one tick after the due time
 	return d.refuse(casefile.CodeFinal, textRanOut(d.cal.Local(ranOut)))
 }
 
-// authoriseTakeBack checks that the actor made the last move and has lost no role since, and returns whom they
-// acted for.
+// authoriseTakeBack returns a refusal unless the command's actor may take back (undo) the last transition. The actor
+// must have made that transition, and neither the actor nor the person for whom they acted may have lost a role since.
+// It returns the person for whom they acted, or "" if they acted for themselves.
 func (d *env) authoriseTakeBack(time.Time) (string, error) {
 	last := &d.c.Fold.LastTransition
 	namesOtherPrincipal := d.cmd.For != "" && d.cmd.For != last.Principal
@@ -99,7 +104,8 @@ func (d *env) authoriseTakeBack(time.Time) (string, error) {
 	return last.Principal, nil
 }
 
-// lostARole reports whether a person had a role then that they no longer have.
+// lostARole reports whether person has lost a role in any unit between two versions of the organisation. An officer who
+// has lost a role since making a transition may not undo that transition.
 func lostARole(then, now *organisation.View, person string) bool {
 	for _, unit := range then.Units() {
 		isLost := func(role string) bool { return !now.HasRole(person, unit.ID, role) }
@@ -112,7 +118,8 @@ func lostARole(then, now *organisation.View, person string) bool {
 	return false
 }
 
-// takeBack completes and emits the draft that takes the last move back.
+// takeBack undoes the case's last transition, by completing e as a TakenBack entry and emitting it. checkTakeBack and
+// authoriseTakeBack must have passed.
 func (d *decider) takeBack(e *journal.Entry) error {
 	before := d.c.Fold.LastTransition.Before
 	e.Kind = journal.TakenBack
@@ -123,7 +130,8 @@ func (d *decider) takeBack(e *journal.Entry) error {
 		e.To = before.State
 	}
 
-	// The requests have been told of a suspension that is taken back. They keep the minutes for which it lasted.
+	// If the transition suspended the case, its child cases were suspended too, so resume them. The time that they
+	// spent suspended still counts as a pause.
 	if d.c.Suspended() {
 		if err := d.resumeRequests(e); err != nil {
 			return err

@@ -10,26 +10,32 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// PassedCorrection delivers corrected values to a parent or child that was given the wrong ones.
-// That case keeps its time limits. An ended case is not updated, because only its own head can
-// correct what it issued. It gets the values if it is reopened.
+// PassedCorrection is a message from a corrected case to its parent or child, which had been given the wrong values.
+// [PassOn] creates these messages, and the engine delivers each as [Command.Passed].
+//
+// The receiving case updates its values but keeps its time limits. A receiving case that has ended is not updated,
+// because correcting what it issued needs the approval of its own unit's head. It gets the values if it is reopened.
 type PassedCorrection struct {
 	To   journal.CaseRef
-	From string // the id of the corrected case
-	Seq  int64  // its Corrected entry
-	// Data and Documents have the names that the child gives them, in both directions.
+	From string // the ID of the corrected case
+	Seq  int64  // the sequence number of that case's Corrected entry
+	// Data and Documents are the corrected values and documents. They have the names that the child's procedure uses,
+	// whether the child is the sender or the receiver.
 	Data      []journal.FieldValue
 	Documents []journal.Document
 }
 
-// PassOn returns the deliveries that a Corrected entry of c calls for: to each earlier, current child to which the
-// procedure passes one of its values or documents, unless the correction came from that child, and to the parent if the
-// entry corrects values after c has ended.
+// PassOn returns the messages that pass a correction on to the parent and children of case c. e is a Corrected entry of
+// c, and m is the procedure of c.
+//
+// A child gets the corrected values and documents that the procedure passes to it. A child is skipped if it already has
+// them, or if its answer no longer counts. The parent gets the values only if they were corrected after c ended,
+// because earlier corrections reach it with c's answer.
 func PassOn(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []PassedCorrection {
 	var deliveries []PassedCorrection
 	for i := range c.Children {
-		// A request that was dropped or replaced is not current, and its answer does not count. A child that was
-		// requested later started with the corrected values, and the child that passed the correction on has them too.
+		// Skip a child that was cancelled or replaced, because its answer does not count. A child that was requested
+		// later, or that sent this correction, already has the corrected values.
 		child := &c.Children[i]
 		if !c.IsCurrent(child) || child.Requested >= e.Seq || child.ID == e.Child.ID {
 			continue
@@ -39,9 +45,9 @@ func PassOn(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []PassedCo
 		}
 	}
 
-	// A correction from before the ending reaches the parent as part of the child's answer. c may be later than e, so
-	// compare e with the entry that began the last visit, which in an ended child is the ending. An answer has values
-	// but no documents, so a corrected document does not concern the parent.
+	// A correction made before the ending reaches the parent as part of the child's answer. c may include entries after
+	// e, so compare e with VisitSeq, which in an ended case is the entry that ended it. An answer has no documents, so
+	// only corrected values concern the parent.
 	followsEnding := c.Ended() && e.Seq > c.Fold.VisitSeq
 	if c.Parent.Case != "" && followsEnding && len(e.Data) > 0 {
 		deliveries = append(deliveries, PassedCorrection{To: c.Parent, From: c.ID, Seq: e.Seq, Data: e.Data})
@@ -49,7 +55,8 @@ func PassOn(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []PassedCo
 	return deliveries
 }
 
-// correctionForChild returns those values and documents of a Corrected entry that the procedure passes to a child.
+// correctionForChild builds the message that passes the correction e of case c on to child. The message has only the
+// values and documents that the procedure passes to that child, under the child's names for them, and so may be empty.
 func correctionForChild(
 	m *procedure.Machine, c *casefile.Case, e *journal.Entry, child *casefile.Child,
 ) PassedCorrection {
@@ -70,28 +77,31 @@ func correctionForChild(
 	return passed
 }
 
-// takePassed records what a relative's correction changes in the case. It records nothing if the case has recorded that
-// correction or a later one of that relative, if it has ended, or if it takes none of the correction.
+// takePassed applies a correction that was made in the case's parent or child and passed on in d.cmd.Passed. It emits a
+// Corrected entry with the values and documents that apply to this case.
+//
+// It emits nothing if none apply, if the case has ended, or if the case has already recorded this correction or a later
+// one from the same sender.
 func (d *decider) takePassed(now time.Time) error {
 	passed := d.cmd.Passed
 	child := d.c.Child(passed.From)
-	// A case without a parent has "" in Parent.Case, which a delivery that names no sender must not match.
+	// Parent.Case is "" if there is no parent, and must not match a message without a sender.
 	isFromParent := passed.From != "" && passed.From == d.c.Parent.Case
 
 	var (
 		actor       string
-		lastArrived int64 // the relative's last correction that the case has recorded
+		lastArrived int64 // the sender's last correction that this case has recorded
 		data        []journal.FieldValue
 		documents   []journal.Document
 	)
 	switch {
 	case child != nil:
-		// The case takes no values from a request that was dropped or replaced. Nor does it if it has acted on an
-		// answer of the child that was then undone, and no head has let it return.
+		// Ignore a child that was cancelled or replaced. Also ignore a child that was reopened after the case had acted
+		// on its answer, unless a head has confirmed the rollback.
 		if !d.takesAnswerOf(child) {
 			return nil
 		}
-		actor = journal.Engine // there is no actor for a child
+		actor = journal.Engine // there is no actor that stands for a child
 		lastArrived = child.Corrected
 		data = appendRenamed(nil, passed.Data, returnedFields(d.m, child))
 	case isFromParent:
@@ -104,14 +114,15 @@ func (d *decider) takePassed(now time.Time) error {
 	}
 
 	isRepeated := passed.Seq <= lastArrived
-	// An ended case is not updated, because only its own head can correct what it issued.
+	// If this case has ended, it is not updated, because correcting what it issued needs the approval of its own unit's
+	// head.
 	if d.c.Ended() || isRepeated {
 		return nil
 	}
 
-	// Keep what replaces something that the case has. A relative may also add what it had omitted, if the procedure
-	// declares it. A child may do so only after its answer has arrived, because it is the answer that first brings
-	// the child's values.
+	// Keep the values and documents that replace existing ones. The sender may also add what it had omitted, if this
+	// procedure declares it. A child may add values only after it has ended, because its values first arrive with its
+	// answer.
 	mayAdd := child == nil || child.EndState != ""
 	data = slices.DeleteFunc(data, func(fieldValue journal.FieldValue) bool {
 		adds := mayAdd && d.m.Field(fieldValue.Name) != nil

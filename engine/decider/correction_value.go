@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
+// checkCorrect returns why the values of c cannot be corrected, or the zero Text if they can.
 func checkCorrect(c *casefile.Case) i18n.Text {
 	if c.Voided {
 		return textVoided
@@ -22,8 +23,9 @@ func checkCorrect(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// correctNeeds lists what a correction may replace or add: the values and documents that the case has, and then
-// the omitted ones. It leaves out the values that a child returns.
+// correctNeeds returns the inputs, all optional, that a correction of case c accepts: the values and documents that c
+// has, followed by optional ones that were omitted earlier. Values that a child case returned are left out, because
+// they must be corrected in the child.
 func correctNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	var needs []procedure.Need
 	for i := range c.Data {
@@ -37,9 +39,9 @@ func correctNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	return slices.DeleteFunc(needs, func(need procedure.Need) bool { return isReturnedByChild(m, c, need.Name) })
 }
 
-// isReturnedByChild reports whether a field is part of the answer of a child that has ended. Such a value is
-// corrected in the child, which passes it on. The case no longer takes values from a child that was replaced, or
-// to whose wait a head has declined to return.
+// isReturnedByChild reports whether case c takes the named field from the answer of a child case that has ended. Such a
+// field is corrected in the child, which passes the correction on to c. A child is ignored if c no longer takes values
+// from it, for example because it was replaced or cancelled.
 func isReturnedByChild(m *procedure.Machine, c *casefile.Case, field string) bool {
 	fillsField := func(pair procedure.Pair) bool { return pair.To == field }
 	for i := range c.Children {
@@ -52,8 +54,9 @@ func isReturnedByChild(m *procedure.Machine, c *casefile.Case, field string) boo
 	return false
 }
 
-// omittedNeeds lists the optional values and documents that the case lacks and that a correction could add. It takes
-// them from the needs of the opening, and of the moves that the case's counts suggest were made.
+// omittedNeeds returns the optional values and documents that could have been given to case c earlier but were not, so
+// that a correction can add them. It considers the inputs of the opening and of past transitions. A transition counts
+// as past if c has been in its state and has had its event.
 func omittedNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	var omitted []procedure.Need
 	add := func(needs []procedure.Need) {
@@ -66,24 +69,24 @@ func omittedNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 
 	for _, state := range m.States {
 		for _, transition := range state.Transitions {
-			// The case counts moves by event, and several states may have a move of that name, so it must also have
-			// been in this state. The counts do not tell which branch was taken, so the needs of the branches are left
-			// out.
+			// EventCounts is keyed by event, and several states may use the same event, so also check that the case has
+			// been in this state. The counts do not show which branch was taken, so leave out the inputs of branches.
 			if casefile.CountOf(c.EventCounts, transition.Event) > 0 && casefile.CountOf(c.StateCounts, state.Name) > 0 {
 				add(transition.Needs)
 			}
 		}
 	}
 
-	if c.Parent.Case == "" { // a child gets these from its parent
+	if c.Parent.Case == "" { // a child case gets these inputs from its parent
 		add(m.Open.Needs)
 		add(m.Open.Contact)
 	}
 	return omitted
 }
 
-// isOmittedInput reports whether the case lacks a value or document that a correction could add. That excludes the
-// documents for which the case waits, and the values that only a parent may give.
+// isOmittedInput reports whether name is a field or document that case c does not have, and that a correction may add.
+// A correction may not add a document that is currently requested from the applicant (c.Lacks), or a field that only a
+// parent case may fill.
 func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 	field := m.Field(name)
 	lacksValue := field != nil && field.MayFill(procedure.ByOffice) && journal.FindFieldValue(c.Data, name) == nil
@@ -91,9 +94,11 @@ func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 	return lacksValue || lacksDocument
 }
 
-// decidesNothing reports whether a correction needs no confirmation: the case is open, not confidential and has
-// no result, the draft corrects no extension, no guard or limit reads its values, and none of its documents is protected
-// or the subject of an answer.
+// decidesNothing reports whether the correction e is minor enough to take effect without a head's confirmation.
+//
+// The case must be open, must not be confidential, and must have no result yet. The correction must not change a
+// deadline extension, or a field that a guard or time limit reads. Nor may it replace one of the office's own documents
+// (see isProtected), or a document on which another office has already answered.
 func (d *env) decidesNothing(e *journal.Entry) bool {
 	if d.c.Ended() || d.m.Confidential || d.c.Fold.HasResult || len(e.Correction.Extensions) > 0 {
 		return false
@@ -106,8 +111,9 @@ func (d *env) decidesNothing(e *journal.Entry) bool {
 	return !slices.ContainsFunc(e.Data, isReadByRules) && !slices.ContainsFunc(e.Documents, needsHead)
 }
 
-// isSubjectOfAnswer reports whether a document went with a current request that has ended. That office will not see a
-// corrected one, so its answer would cover a document that it never read.
+// isSubjectOfAnswer reports whether the procedure sends doc to a child case that has already ended and has not been
+// replaced. Correcting such a document needs a head's confirmation, because the office that answered will never see the
+// corrected document.
 func (d *env) isSubjectOfAnswer(doc journal.Document) bool {
 	isPassed := func(p procedure.Pair) bool { return p.From == doc.Name }
 	return slices.ContainsFunc(d.c.Children, func(ch casefile.Child) bool {
@@ -115,9 +121,15 @@ func (d *env) isSubjectOfAnswer(doc journal.Document) bool {
 	})
 }
 
-// isProtected reports whether a document is one whose correction must be confirmed. That is so if a move issues it or
-// only the office files it, unless the requester filed it with a move that cannot issue a refusal. A case does not
-// record who filed a document, so the requester must be the only one who has made a move that takes it.
+// isProtected reports whether correcting the named document needs a head's confirmation. The last argument is the
+// correction, which identifies the requester.
+//
+// The office's own documents are protected: those that a transition can issue, and those that only the office files,
+// such as a draft decision.
+//
+// An officer may still correct such a document without a head if they filed it themselves, unless it may have been sent
+// out with a refusal. The case does not record who filed a document, so the officer must be the only person who has
+// made a transition that accepts it.
 func (d *env) isProtected(name string, asked *journal.Correction) bool {
 	transitions := []*procedure.Transition{d.m.Open}
 	for _, state := range d.m.States {
@@ -137,25 +149,26 @@ func (d *env) isProtected(name string, asked *journal.Correction) bool {
 			if made.Event != transition.Event || !transition.AcceptsInput(name) {
 				continue
 			}
-			// A requester may mend their own draft alone, but not a colleague's, nor one that may have gone out with a
-			// refusal.
+			// The document may be a colleague's, or may have been sent out with a refusal.
 			if !asked.IsBy(made.Person) || transition.MayIssue(procedure.Refusal) {
 				return true
 			}
 			filedByRequester = true
 		}
 	}
-	// If no recorded move takes the document, nothing shows that it is the requester's own.
+	// If no recorded transition accepts the document, nothing shows that the requester filed it.
 	return !filedByRequester
 }
 
-// correct completes and emits the draft that replaces or adds values and documents, or corrects extensions.
+// correct carries out a correction that replaces or adds values and documents, or changes a deadline extension. The
+// draft parameter is the Corrected entry, with the new input already filled in. The function adds the resulting timer
+// changes to that entry and emits it, or returns a refusal.
 func (d *decider) correct(draft *journal.Entry) error {
 	if len(draft.Data)+len(draft.Documents)+len(draft.Correction.Extensions) == 0 {
 		return withProblem(d.refuse(casefile.CodeNeeds, textNameWhat), casefile.Missing)
 	}
-	// Refuse a value that the case has already. Documents are not compared, and a personal value is compared by its
-	// commitment, because the case has nothing but a salted digest of either.
+	// Refuse a value that is unchanged. The case has only salted hashes of personal values and documents, so a personal
+	// value is compared by its hash, and documents are not compared.
 	for i := range draft.Data {
 		fieldValue := &draft.Data[i]
 		if old := journal.FindFieldValue(d.c.Data, fieldValue.Name); old != nil && old.Input() == fieldValue.Input() {
@@ -163,8 +176,8 @@ func (d *decider) correct(draft *journal.Entry) error {
 		}
 	}
 
-	// The extensions come before the values, because a limit that the values choose keeps the extensions. An ended case
-	// has no running timer, so the correction of an extension is refused there.
+	// Correct the extensions first, because they are added to any new limit that the values select below. An ended case
+	// has no running timer, so correctExtensions refuses to change its extensions.
 	if err := d.correctExtensions(draft); err != nil {
 		return err
 	}
@@ -181,10 +194,11 @@ func (d *decider) correct(draft *journal.Entry) error {
 	if err := d.checkWaitStays(draft); err != nil {
 		return err
 	}
-	// The values may choose other limits. That of the step may be a share of the procedure's total time limit.
+	// The corrected values may select different time limits. The step's limit may be a share of the case's total time
+	// limit.
 	hasShare := slices.ContainsFunc(d.budget(sla.StepTimer).Limits, isShare)
 	for _, name := range d.activeTimers() {
-		if hasShare && name == sla.StepTimer { // it depends on the total, so it comes last
+		if hasShare && name == sla.StepTimer { // a share depends on the total, so update it last
 			continue
 		}
 		if err := d.chooseLimitAgain(draft, name); err != nil {
@@ -199,8 +213,9 @@ func (d *decider) correct(draft *journal.Entry) error {
 	return d.emit(draft)
 }
 
-// checkWaitStays refuses to bring forward the date after which an automatic move ends an
-// applicant's wait.
+// checkWaitStays refuses a correction e that would shorten the time that the applicant was given to respond. This can
+// happen when the case is waiting for the applicant, an automatic transition ends the wait on the date in some field,
+// and e moves that date earlier.
 func (d *env) checkWaitStays(e *journal.Entry) error {
 	if d.c.Wait != procedure.WaitsForApplicant {
 		return nil
@@ -218,8 +233,9 @@ func (d *env) checkWaitStays(e *journal.Entry) error {
 	return nil
 }
 
-// mayBringDateForward reports whether a corrected date is due before the one that the case has, or has a due time
-// that cannot be computed.
+// mayBringDateForward reports whether correcting a date field would move the deadline that the field sets to an earlier
+// time. It is used to keep a correction from shortening an applicant's time. To be safe, it returns true if the new
+// deadline cannot be computed.
 func (d *env) mayBringDateForward(date *journal.FieldValue) bool {
 	oldDue, _ := d.valueDue(d.c.Value(date.Name), calendar.Ending{})
 	newDue, err := d.valueDue(date.Value, calendar.Ending{})
@@ -229,14 +245,17 @@ func (d *env) mayBringDateForward(date *journal.FieldValue) bool {
 	return newDue.Before(oldDue)
 }
 
-// chooseLimitAgain adds to the draft what its values do to an active timer: they may choose another of its limits, or
-// correct the date on which it is due. The start and the pauses stay. See addCorrectedLimit for the changes that are
-// left out.
+// chooseLimitAgain updates the named active timer for the corrected values in entry, by adding a timer change to entry
+// if one is needed. For example, if a procedure allows 10 days for a house and 20 for a factory, correcting the kind of
+// building selects the other limit. A correction can also change the date field on which a timer is due.
+//
+// The timer keeps its start and its pauses. See addCorrectedLimit for the changes that are not applied.
 func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 	budget := d.budget(name)
 	timer := d.draftTimer(entry, name)
 
-	// Choose with the old values. A guard that fails on the wrong value must not prevent its correction.
+	// Find the limit that the old values select. Ignore the error, because a guard that fails on a wrong value must not
+	// prevent its correction.
 	d.setFacts(nil, "", entry.At)
 	oldIndex, _, _ := d.chooseLimit(budget)
 	oldDue, err := d.counter().LimitDue(timer.Limit, timer.Started, nil)
@@ -244,15 +263,15 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 		return err
 	}
 
-	// Choose with the corrected values.
+	// Find the limit that the corrected values select.
 	d.setFacts(entry, "", entry.At)
 	newIndex, limit, err := d.chooseLimit(budget)
 	if err != nil {
 		return err
 	}
 
-	// The timer's limit was chosen earlier, so by now even the old values may choose another. Only a choice that
-	// the correction itself changes counts, and only if the timer does not have that limit already.
+	// The case may have changed since the timer started, so even the old values may now select another limit. Switch
+	// only if the correction itself changes the selection, and the timer does not have that limit already.
 	choosesOtherLimit := newIndex != oldIndex && newIndex != timer.LimitIndex
 	correctsUntilDate := journal.FindFieldValue(entry.Data, timer.Limit.Until) != nil
 	if !choosesOtherLimit && !correctsUntilDate {
@@ -276,14 +295,14 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 
 func isShare(l procedure.GuardedLimit) bool { return l.Limit.IsShare() }
 
-// chooseShareAgain is chooseLimitAgain for a step that may have a share of the total. Such a step's time changes if the
-// draft chooses another share, and also if it has chosen another total.
+// chooseShareAgain updates the step timer after a correction of values. It is for a step whose time limit can be a
+// share of the case's total time, such as one third. It adds a timer change to the draft entry if the corrected values
+// select a different limit, or if the total has changed. Call it after chooseLimitAgain has updated the other timers.
 func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	budget := d.budget(sla.StepTimer)
 
-	// Only a choice that the correction itself changes counts, so the step keeps its place in the list of limits if the
-	// old and the new values choose alike. The first error is dropped, because a guard that fails on the wrong value
-	// must not prevent its correction.
+	// Keep the step's current limit unless the old and the corrected values select different limits. Ignore the first
+	// error, because a guard that fails on a wrong value must not prevent its correction.
 	d.setFacts(nil, "", entry.At)
 	oldIndex, _, _ := d.chooseLimit(budget)
 	d.setFacts(entry, "", entry.At)
@@ -296,7 +315,7 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	}
 
 	share := budget.Limits[index].Limit
-	if !share.IsShare() { // the list also has ordinary limits, and one of them applies
+	if !share.IsShare() { // the selected limit is an ordinary one
 		return d.chooseLimitAgain(entry, sla.StepTimer)
 	}
 	total := d.m.TotalName()
@@ -329,24 +348,31 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	return d.addCorrectedLimit(entry, step, base, oldDue)
 }
 
-// addCorrectedLimit adds to the draft the change that gives a timer its corrected limit. timer is a copy that has that
-// limit already. oldDue is the due date that the former limit and the uncorrected values give, without pauses. base
-// is what a share or a balance gives without extensions, and is zero for a limit that the procedure states.
+// addCorrectedLimit adds a timer change to the draft entry, because a correction has changed a time limit. It adds
+// nothing if the change would hide lateness by postponing an expired timer, or would shorten the time that an applicant
+// was given.
+//
+// The timer argument is a copy that already has the new limit. oldDue is the due date before the correction, ignoring
+// pauses.
+//
+// The base argument is zero if the new limit comes straight from the procedure. If the limit was computed, for example
+// as a share of the case's total time, base is that computed limit without extensions.
 func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base sla.Limit, oldDue time.Time) error {
 	newDue, err := d.counter().LimitDue(timer.Limit, timer.Started, nil)
 	if err != nil {
 		return err
 	}
 
-	// An earlier correction may have changed the date of an "until" limit and left the timer as it was, so the new date
-	// is compared with the timer's own too. Any other limit's Due includes its pauses, and cannot be compared.
+	// If the limit ends on the date in a field, also compare with the timer's actual due date, because an earlier
+	// correction may have changed the field but not the timer. For any other limit, Due includes pauses and so is not
+	// comparable.
 	dueInForce := oldDue
 	if timer.Limit.Until != "" && !timer.Due.IsZero() {
 		dueInForce = timer.Due
 	}
 
 	// A correction must neither excuse an office whose time has run out, nor cut the time that an applicant was given.
-	// The values are then corrected all the same, but the timer stays as it is.
+	// The values are still corrected, but the timer is left unchanged.
 	isApplicantsWait := timer.Name == sla.StepTimer && d.c.Wait == procedure.WaitsForApplicant
 	wouldHideLateness := timer.Expired && (calendar.IsLater(newDue, oldDue) || calendar.IsLater(newDue, dueInForce))
 	wouldShortenWait := isApplicantsWait && (calendar.IsLater(oldDue, newDue) || calendar.IsLater(dueInForce, newDue))
@@ -370,7 +396,8 @@ func (d *decider) addCorrectedLimit(entry *journal.Entry, timer *sla.Timer, base
 		Later:      calendar.IsLater(newDue, oldDue),
 	}
 
-	// An "until" limit that was paused before its date has no due date until it resumes; see untilDue.
+	// A timer that is due on the date in a field, and was paused before that date, has no due date until it resumes;
+	// see untilDue.
 	isPausedUntilLimit := timer.Limit.Until != "" && timer.Paused()
 	isPausedBeforeDate := isPausedUntilLimit && calendar.IsLater(newDue, timer.Pauses[len(timer.Pauses)-1].From)
 	if !isPausedBeforeDate {

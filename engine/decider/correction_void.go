@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// checkVoid returns why a case cannot be voided, or a zero text.
+// checkVoid returns why c cannot be voided (cancelled because it was entered by mistake), or the zero Text if it can.
 func checkVoid(c *casefile.Case) i18n.Text {
 	switch {
 	case c.Voided:
@@ -23,7 +23,8 @@ func checkVoid(c *casefile.Case) i18n.Text {
 	return i18n.Text{}
 }
 
-// voidFields asks for the number of the original, in case this one is a duplicate.
+// voidFields returns the extra field of the form that voids (cancels) a case entered by mistake. If the case is a
+// duplicate, the officer can use this field to give the number of the original case.
 func (d *env) voidFields(time.Time) []Field {
 	return []Field{{
 		Name:   casefile.DuplicateOfName,
@@ -35,24 +36,27 @@ func (d *env) voidFields(time.Time) []Field {
 	}}
 }
 
-// void completes and emits the draft that ends the case in the state that it is in.
+// void cancels a case that was entered by mistake, by completing and emitting the Voided entry e. The case ends in its
+// current state with the outcome Cancelled.
 func (d *decider) void(e *journal.Entry) error {
-	if d.cmd.IsOriginalVoided { // the applicant would be left without a case
+	if d.cmd.IsOriginalVoided { // voiding the duplicate too would leave the applicant without a case
 		return d.refuse(casefile.CodeFinal, textOriginalVoided)
 	}
-	// A duplicate counts in no figure, so an office could otherwise remove any late case from its on-time rate.
+	// Duplicates are left out of all statistics, so without this check an office could remove any late case from its
+	// on-time rate.
 	if d.cmd.HasOtherApplicant && d.c.HasMissedLimit() {
 		reason := i18n.T("a case that has missed a due date can be voided as a duplicate only if the other case has the same applicant; finish the case, or void it without marking it as a duplicate")
 		return d.refuse(casefile.CodeFinal, reason)
 	}
-	if d.c.Objection("") != nil { // a new case would not carry the objection over
+	if d.c.Objection("") != nil { // a new case would not inherit another office's objection
 		return d.refuse(casefile.CodeFinal, textVoidObjection)
 	}
 
 	return d.endInPlace(e, procedure.Cancelled)
 }
 
-// endInPlace completes and emits a draft that ends the case without entering another state.
+// endInPlace ends the case with outcome but without entering a final state, as when the case is voided or transferred.
+// It completes and emits e, which clears the assignee, stops the timers and notifies the open child cases.
 func (d *decider) endInPlace(e *journal.Entry, outcome procedure.Outcome) error {
 	e.Outcome = outcome
 	e.Assignee = journal.Assignee{}

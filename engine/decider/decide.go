@@ -14,35 +14,33 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// errCalendar means that the calendar passed in is not the version under which the open
-// case was counted.
+// errCalendar means that the calendar version that was used for the case's due dates was not supplied.
 var errCalendar = errors.New("decider: the case uses a different calendar version")
 
-// Decision is the result of Decide and a reusable buffer. Its contents are valid until
-// the next Decide into it. The zero value is ready for use. It is not safe for
-// concurrent use.
+// Decision holds the result of [Decide]. It can be reused to avoid allocations: its contents are valid until it is
+// passed to Decide again. The zero value is ready for use. A Decision is not safe for concurrent use.
 //
-// The entries must be durable before their ChildRequests and Notices are acted on.
+// Store the entries durably before acting on their ChildRequests and Notices.
 type Decision struct {
-	// Entries holds the entries of due timers, then the command's one entry, then the entries that
-	// the command triggered at the same time. It is empty if nothing happened.
+	// Entries holds the new journal entries, in order: those of timers that were already due, then the command's entry,
+	// then those that the command triggered. It is empty if nothing happened.
 	Entries []journal.Entry
-	// Wake is the time at which the next timer fires, or zero. It is derived and not part of any
-	// entry.
+	// Wake is the time at which the case's next timer fires, or zero if there is none. It is not stored in any entry.
 	Wake time.Time
-	// Candidates is set if the command leaves the case to a unit that could assign it automatically. It has the eligible
-	// officers, sorted by id. To assign the case, decide again with one of them as [Command.Assignee].
+	// Candidates lists, sorted by ID, the officers to whom the case could be assigned automatically. It is set only if
+	// the command passes the case to a unit that assigns cases automatically. To assign the case, decide the command
+	// again with one of these officers as [Command.AssignedOfficer].
 	Candidates []string
 
 	after   casefile.Case // the case after Entries
 	decider decider
 }
 
-// After returns the case with Entries applied. It belongs to the buffer: Clone it to
-// keep it.
+// After returns the case with Entries applied. The result is overwritten when buf is reused, so Clone it to keep it.
 func (buf *Decision) After() *casefile.Case { return &buf.after }
 
-// begin resets the buffer, and returns a decider that works on a copy of the case in basis.
+// begin resets buf for a new decision, and returns the decider that writes into buf. The decider works on a copy of the
+// case basis.c, so the original is not modified.
 func (buf *Decision) begin(basis env) *decider {
 	buf.Entries = buf.Entries[:0]
 	buf.Wake = time.Time{}
@@ -57,7 +55,8 @@ func (buf *Decision) begin(basis env) *decider {
 	return d
 }
 
-// appendEntry appends an empty entry, reusing the slices of an earlier decision.
+// appendEntry appends an empty entry to buf.Entries and returns a pointer to it. To avoid allocations, the entry reuses
+// the slices left in buf by an earlier decision.
 func (buf *Decision) appendEntry() *journal.Entry {
 	n := len(buf.Entries)
 	if n < cap(buf.Entries) {
@@ -81,19 +80,17 @@ func (buf *Decision) appendEntry() *journal.Entry {
 	return e
 }
 
-// Decide fires every timer that is due at or before now, each at its own time, then decides cmd and
-// puts the resulting entries into buf. A nil cmd only fires timers. Decide modifies neither c nor
-// cmd.
+// Decide checks the command cmd against case c at time now, and puts the resulting journal entries into buf. It first
+// fires every timer that is due at or before now, each at its own time. A nil cmd only fires timers. Decide modifies
+// neither c nor cmd.
 //
-// m is the procedure the case is pinned to, and cal is the calendar version the case is counted
-// under. org is read as of each entry's own time. now is truncated to microseconds and raised to
-// the time of the last entry if it is earlier.
+// m is the case's version of its procedure, and cal is the calendar version that was used for its due dates. org is
+// read as of each entry's time. now is truncated to microseconds, and raised to the time of the case's last entry if it
+// is earlier. Decide does not apply changes of the district's calendar or organisation to the case; [DecideIn] does.
 //
-// Decide suits a case that has one calendar all its life. Use [DecideIn] in a district whose register changes.
-//
-// If the error is a *Refusal, buf holds the timers' entries and, after the first CodeLoopPolicy for
-// a pair of units in a visit, a RefusedByPolicy entry. After any other error, such as
-// [ErrNotRelated] or one about a wrong calendar, buf must not be used.
+// If the command is not allowed, the error is a [casefile.Refusal], and buf still holds the entries of the timers. If
+// the reason is that two units have sent the case back to each other too often, buf may also hold a RefusedByPolicy
+// entry. After any other error, such as [ErrNotRelated], buf must not be used.
 func Decide(
 	m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline,
 	c *casefile.Case, cmd *Command, now time.Time, buf *Decision,
@@ -101,10 +98,10 @@ func Decide(
 	return decide(env{m: m, cal: cal, org: org, c: c, cmd: cmd}, now, buf)
 }
 
-// DecideIn is Decide for a district whose register changes. It first takes the case through each
-// record made since its last entry: it fires timers up to the record, writes entries if the
-// record affects the case, and continues under the new calendar and organisation. The journal is
-// therefore the same no matter who brings the case up to date, or when.
+// DecideIn is like [Decide], but first applies the changes that were made to the district's calendar and organisation
+// since the case's last entry. For each change in order, it fires the timers that were due by then, writes entries if
+// the change affects the case, and continues with the new configuration. The journal is therefore the same no matter
+// when the case is brought up to date.
 func DecideIn(
 	m *procedure.Machine, calendars casefile.Calendars, org *organisation.Timeline,
 	c *casefile.Case, cmd *Command, now time.Time, buf *Decision,
@@ -112,8 +109,9 @@ func DecideIn(
 	return DecideUnder(journal.RulesEdition, m, calendars, org, c, cmd, now, buf)
 }
 
-// DecideUnder is DecideIn under a given edition of the rules. An audit uses it to replay an entry under the
-// edition that the entry records. It returns an error for one outside [journal.FirstRulesEdition] to [journal.RulesEdition].
+// DecideUnder is like [DecideIn], but uses the given edition (version) of the engine's decision rules. An audit uses it
+// to replay an old entry under the edition that the entry records. It returns an error if edition is not between
+// [journal.FirstRulesEdition] and [journal.RulesEdition].
 func DecideUnder(
 	edition int, m *procedure.Machine, calendars casefile.Calendars, org *organisation.Timeline,
 	c *casefile.Case, cmd *Command, now time.Time, buf *Decision,
@@ -128,7 +126,8 @@ func DecideUnder(
 	return decide(env{edition: edition, m: m, cal: cal, calendars: calendars, org: org, c: c, cmd: cmd}, now, buf)
 }
 
-// calendarOf returns the calendar that the case is counted under or would be opened under, or nil.
+// calendarOf returns the calendar version that was used for the due dates of c or, if c has not been opened yet, the
+// version in force at now. It returns nil if calendars has no such version.
 func calendarOf(calendars casefile.Calendars, c *casefile.Case, now time.Time) *calendar.Calendar {
 	if c.Started() {
 		return calendars.Calendar(c.Calendar)
@@ -136,8 +135,8 @@ func calendarOf(calendars casefile.Calendars, c *casefile.Case, now time.Time) *
 	return calendars.CalendarAt(now)
 }
 
-// decide checks that the procedure and, for an open case, the calendar are those of the case. It then makes the
-// decision in buf.
+// decide implements [Decide] and its variants. It checks that the procedure and the calendar in basis are the ones that
+// the case uses, and then writes the decision into buf.
 func decide(basis env, now time.Time, buf *Decision) error {
 	d := buf.begin(basis)
 
@@ -145,7 +144,7 @@ func decide(basis env, now time.Time, buf *Decision) error {
 	if c.Started() && c.RulesHash != basis.m.RulesHash {
 		return fmt.Errorf("decider: case %q is pinned to procedure %s, not %s", c.ID, c.RulesHash, basis.m.RulesHash)
 	}
-	// Another calendar would contradict the due dates of running timers. An ended case has none that run.
+	// A different calendar would contradict the due dates of running timers. An ended case has no running timers.
 	if c.Started() && !c.Ended() && c.Calendar != basis.cal.Version() {
 		return fmt.Errorf("%w: %s, not %s", errCalendar, c.Calendar, basis.cal.Version())
 	}
@@ -157,15 +156,14 @@ func decide(basis env, now time.Time, buf *Decision) error {
 	return d.run(calendar.Later(calendar.Truncate(now), c.At))
 }
 
-// matchesProcedure reports whether the procedure declares the case's state and timers, and the moves on which the case
-// depends in that state. It also checks that a pending request is for a known correction. It is a safeguard against a
-// case folded from a forged journal.
+// matchesProcedure reports whether the case's state, timers and transitions all exist in procedure m, and whether any
+// pending correction is of a known kind. The decider assumes that these look-ups succeed, so this check protects it
+// from a case that was built from a forged journal.
 func matchesProcedure(m *procedure.Machine, file *casefile.Case) bool {
 	if !file.Started() {
 		return true
 	}
 
-	// The decider relies on these look-ups to succeed.
 	state := m.State(file.State)
 	if state == nil {
 		return false
@@ -176,7 +174,8 @@ func matchesProcedure(m *procedure.Machine, file *casefile.Case) bool {
 			return false
 		}
 	}
-	// Once the requested documents have arrived, the timers follow the state to which the supplement move leads.
+	// Supplied means that the documents requested from the applicant have arrived. The timers then depend on the state
+	// that follows the wait, so the procedure must have a transition that leads there.
 	if file.Supplied && m.SupplementTransition(state) == nil {
 		return false
 	}
@@ -189,23 +188,26 @@ func matchesProcedure(m *procedure.Machine, file *casefile.Case) bool {
 			return false
 		}
 	}
-	// ParentTransition is the move that the parent's end has called for, while the child has yet to take it.
+	// ParentTransition is a transition that this child case still has to make because its parent has ended.
 	return file.Fold.ParentTransition == "" || state.Transition(file.Fold.ParentTransition) != nil
 }
 
-// decider makes one decision: it drafts entries, and emits or drops them. It lives inside the Decision, so deciding
-// again into the same buffer allocates nothing.
+// decider holds the working state of one call to [Decide]. Its methods start a new journal entry with draft, fill it
+// in, and then either accept it with emit or discard it with drop. A decider is stored inside its [Decision], so that
+// reusing the Decision avoids an allocation.
 type decider struct {
 	env
 	out *Decision // receives the entries
 
-	facts       casefile.Facts            // what guards see for the entry being drafted
-	draftLimits *[]journal.TightenedLimit // the district's limits of the opening or migration being drafted, or nil
-	scratch     sla.Timer                 // backs the result of draftTimer
+	facts casefile.Facts // the values that guards see for the entry being drafted
+	// the district's shortened time limits while an opening or a migration is drafted, or nil
+	draftLimits *[]journal.TightenedLimit
+	scratch     sla.Timer // storage for the result of draftTimer
 }
 
-// run takes the case through the new records of the register, fires the due timers, decides the command, and fires
-// whatever the command made due. A refusal also lists what the actor may do instead.
+// run makes the whole decision. It applies the district's configuration changes up to now, fires the due timers,
+// decides d.cmd if there is one, and fires any timers that the command has made due. If the command is refused, run
+// adds to the refusal the events that the actor may send instead.
 func (d *decider) run(now time.Time) error {
 	if err := d.followConfigLog(now); err != nil {
 		return err
@@ -237,8 +239,9 @@ func (d *decider) run(now time.Time) error {
 	return result
 }
 
-// draft appends a new entry with the engine as actor and the current holder. The caller
-// completes it and then calls emit or drop.
+// draft starts a new journal entry for the case, and sets d.view to the organisation at the entry's time. The entry has
+// the engine as its actor, and the case's current assignee. The caller must fill in the rest, and finish with emit or
+// drop.
 func (d *decider) draft(at time.Time, kind journal.Kind) *journal.Entry {
 	d.setView(at)
 
@@ -253,11 +256,14 @@ func (d *decider) draft(at time.Time, kind journal.Kind) *journal.Entry {
 	return e
 }
 
-// drop discards the latest draft.
+// drop discards the entry that draft last returned.
 func (d *decider) drop() { d.out.Entries = d.out.Entries[:len(d.out.Entries)-1] }
 
-// emit applies a finished draft to the working copy. It first refreshes the division and level of the holder, unless
-// the draft has a destination state, whose holder has just been worked out.
+// emit accepts the entry e, which draft returned and the caller has filled in, and applies it to d.c, the working copy
+// of the case.
+//
+// It first completes e with the current details of the assignee's unit and, for a confidential case, with the officers
+// who gain access. An entry that enters a state has those unit details already.
 func (d *decider) emit(e *journal.Entry) error {
 	if e.To == "" {
 		e.Assignee = d.withUnitDetails(e.Assignee)
@@ -266,21 +272,22 @@ func (d *decider) emit(e *journal.Entry) error {
 		d.nameReaders(e)
 	}
 
-	d.draftLimits = nil // the case has them from now on
+	d.draftLimits = nil // Apply copies these limits into the case
 	return casefile.Apply(d.c, e)
 }
 
-// Waiver is a set of checks to skip in a decision that only previews a command.
+// Waiver is a set of checks that [DecideWaiving] skips in order to preview a command.
 type Waiver uint8
 
 const (
-	// WaiveBy lets any actor make any declared move.
+	// WaiveBy lets any actor make any transition that the procedure declares.
 	WaiveBy Waiver = 1 << iota
-	// WaiveNeeds does not require the input that a move needs.
+	// WaiveNeeds allows a transition without the values and documents that it requires.
 	WaiveNeeds
 )
 
-// DecideWaiving is Decide with some checks waived, to preview an incomplete command. Its entries must not be stored.
+// DecideWaiving is like [Decide], but skips the checks in waive. Use it to preview an incomplete command, for example
+// to show the due date while a form is still being filled in. The resulting entries must not be stored.
 func DecideWaiving(
 	m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline,
 	c *casefile.Case, cmd *Command, now time.Time, waive Waiver, buf *Decision,

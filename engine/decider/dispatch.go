@@ -10,9 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// decideCommand decides the command, once the due timers have fired. An accepted command writes its entries, except a
-// delivery between parent and child that changes nothing, such as a repeated one. A refusal writes none, except that
-// the loop policy may journal one.
+// decideCommand passes d.cmd to the code for its kind: a migration, a message that the engine delivers to the case, a
+// built-in command such as a claim, or a transition that the procedure declares. The due timers must have fired
+// already.
+//
+// An accepted command emits entries, except that a message with no effect, such as a duplicate, emits none. A refused
+// command emits none, except that a refusal to send the case back too often may be recorded.
 func (d *decider) decideCommand(now time.Time) error {
 	if d.cmd.Migration != nil {
 		return d.migrate(now)
@@ -37,11 +40,14 @@ func (d *decider) decideCommand(now time.Time) error {
 	return d.decideTransition(trans, now)
 }
 
-// resolveEvent makes the first checks. For a move of an opened case they include that the case can move, the caller is
-// not stale, and the move exists and is not automatic. A built-in command has checks of its own, and may apply to an
-// ended or suspended case. resolveEvent returns the declared move, or nil for a built-in command.
+// resolveEvent returns the transition that d.cmd.Event names in the case's current state, or nil if the event is a
+// built-in command, such as a claim.
+//
+// It also makes the checks that come before authorisation and input. A transition is refused if the case has ended or
+// is suspended, if the caller's view of the case is stale, or if the transition does not exist or is automatic. A
+// built-in command has its own checks, and may be allowed on an ended or suspended case.
 func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
-	// This comes first, because the other refusals would describe the case.
+	// Check this first, because the other refusals would reveal details of a confidential case.
 	if err := d.checkConfidential(); err != nil {
 		return nil, err
 	}
@@ -49,13 +55,13 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 		return d.resolveOpening()
 	}
 
-	// Only built-in events can be disabled, and a declared move may have the name of one.
+	// Only built-in commands can be disabled, not a declared transition of the same name.
 	event := d.cmd.Event
 	if slices.Contains(d.cmd.Disabled, event) && d.m.State(d.c.State).Transition(event) == nil {
 		return nil, d.refuse(casefile.CodeDisabled, textDisabled(event))
 	}
-	// A caller can have seen more entries than the case has if some were lost, as in a restore from a backup. Even a
-	// command that tolerates later entries must not rest on those.
+	// The caller has seen more entries than the case has, so some were lost, as in a restore from a backup. Refuse
+	// every command, even one that would tolerate newer entries.
 	if d.cmd.Expect > d.c.Seq {
 		return nil, d.refuse(casefile.CodeStale, textStale(d.c))
 	}
@@ -64,8 +70,8 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 		return nil, d.checkBuiltin(b, now)
 	}
 
-	// A reissue replaces a wrong result, and a case that is done must be reopened for it. The usual refusal of an ended
-	// case advises a new one, which would leave the wrong result standing.
+	// A reissue replaces a wrong result, and requires a completed case to be reopened first. Say so, because the usual
+	// refusal advises opening a new case, which would leave the wrong result in force.
 	if event == procedure.ReissueEvent && d.c.Outcome == procedure.Done {
 		return nil, d.refuse(casefile.CodeClosed, textReopenToReissue)
 	}
@@ -83,7 +89,11 @@ func (d *env) resolveEvent(now time.Time) (*procedure.Transition, error) {
 	return trans, nil
 }
 
-// checkMovable is checkActive for a move, which may be nil. A suspension does not prevent a withdrawal.
+// checkMovable refuses a transition if the case has ended or is suspended, or if the caller's view of the case is
+// stale. trans is nil if the current state has no transition for the event.
+//
+// An application can be withdrawn even during a suspension. Release 0.4.0 did not allow that, so neither does an
+// audit's replay of an entry from that release.
 func (d *env) checkMovable(trans *procedure.Transition, now time.Time) error {
 	if trans != nil && d.m.Withdraws(trans) && !d.isEdition4() {
 		return d.checkOpen(now)
@@ -91,21 +101,21 @@ func (d *env) checkMovable(trans *procedure.Transition, now time.Time) error {
 	return d.checkActive(now)
 }
 
-// resolveOpening is resolveEvent for a case that has not been opened, whose only move is the opening.
+// resolveOpening returns the procedure's opening transition, for a case that has not been opened yet. It refuses any
+// other event, and refuses the opening if the district cannot take the case.
 func (d *env) resolveOpening() (*procedure.Transition, error) {
 	if d.cmd.Event != journal.EventOpen {
 		return nil, d.refuse(casefile.CodeClosed, textNotOpened)
 	}
 
-	// A district that another continues opens no more cases. A child is the exception, because it
-	// belongs to its parent.
+	// A district that another district has taken over opens no more cases, except child cases that a parent requests.
 	successor := d.view.ContinuedBy()
 	if successor != "" && d.cmd.Actor != journal.Parent {
 		reason := ContinuedReason(i18n.Verbatim(d.c.District), i18n.Verbatim(successor))
 		return nil, d.refuse(casefile.CodeContinued, reason, successor)
 	}
 
-	// The case is another office's request for some steps, and this district needs a unit for each of them.
+	// The new case is another office's request that this district carry out some steps, so each step needs a unit here.
 	if d.m.IsSteps() {
 		if err := d.checkUnitsForSteps(); err != nil {
 			return nil, err
@@ -114,7 +124,9 @@ func (d *env) resolveOpening() (*procedure.Transition, error) {
 	return d.m.Open, nil
 }
 
-// checkExpect refuses a command whose sender has not seen what people did to the case since.
+// checkExpect implements optimistic locking. It refuses the command if the case has changed significantly since
+// d.cmd.Expect, the last entry that the caller saw. A person's action or a change of state is significant, but a
+// warning or an expiry is not. An Expect of zero skips the check.
 func (d *env) checkExpect() error {
 	if seen := d.cmd.Expect; seen != 0 && seen < d.c.Fold.MinExpect {
 		return d.refuse(casefile.CodeStale, textStale(d.c))
@@ -122,7 +134,8 @@ func (d *env) checkExpect() error {
 	return nil
 }
 
-// stampCommand copies into the draft what the command is, who sent it and how. whom is as in Entry.For.
+// stampCommand records in e which command caused it, who sent the command and how it arrived. whom is the person on
+// whose behalf the actor acts, or "".
 func (d *env) stampCommand(e *journal.Entry, whom string) {
 	e.Event = d.cmd.Event
 	e.Actor = d.cmd.Actor
@@ -133,8 +146,15 @@ func (d *env) stampCommand(e *journal.Entry, whom string) {
 	e.Service = d.cmd.Service
 }
 
-// flag writes a Flagged entry, unless the case has changed since the sender read it. The newer entry then carries the
-// finding, so several nodes that notice it write only one.
+// flag emits an empty Flagged entry, to announce a finding: a suspicious pattern, such as a stalled case. Subscribers
+// learn of findings only together with a new entry, so the engine asks for this entry when the mere passing of time
+// produces a finding.
+//
+// It emits nothing if the case is not open, or has gained an entry since d.cmd.Expect. The newer entry then announces
+// the finding, so several servers that notice the same finding write only one entry.
+//
+// Whether a Flagged entry is written depends on when background work runs, so no finding, due date or count may depend
+// on it (law 5 in the documentation of package engine).
 func (d *decider) flag(now time.Time) error {
 	hasChanged := d.cmd.Expect != 0 && d.cmd.Expect != d.c.Seq
 	isOpen := d.c.Started() && !d.c.Ended()

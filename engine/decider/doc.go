@@ -1,10 +1,12 @@
-// Package decider turns a command into new journal entries, or refuses the command. A program that embeds the engine
-// does not need this package: package engine calls it, and package view has the responses.
+// Package decider holds the engine's rules: it turns a command into new journal entries, or refuses the command. The
+// engine calls it for every command, and an audit calls it to replay a journal. A program that embeds the engine does
+// not need this package; it should use packages engine and view.
 //
 // [Decide] takes a case, a [Command] and a time. It first fires the timers that are due, and then checks the command.
-// It returns new entries, and a [casefile.Refusal] if the command is not allowed. Decide modifies neither the case nor
-// the command, does no I/O and reads no clock, so under one [journal.RulesEdition] the same arguments always give the
-// same [Decision]. The engine uses [DecideIn], which also applies the changes in the district's configuration log.
+// It produces new entries, and returns a [casefile.Refusal] if the command is not allowed. Decide modifies neither the
+// case nor the command, does no I/O and reads no clock, so under one [journal.RulesEdition] the same arguments always
+// give the same [Decision]. The engine uses [DecideIn], which also applies the changes in the district's configuration
+// log.
 //
 //	c := casefile.Case{ID: id, District: district} // not opened yet
 //	var d decider.Decision
@@ -13,22 +15,25 @@
 //		casefile.Apply(&c, &d.Entries[i])
 //	}
 //
-// The entries of a Decision must be durable before their child requests and notifications are acted on.
+// Store the entries of a Decision durably before opening or notifying the child cases that they name.
 //
 // Apart from the values of its codes, the API of this package may change in any release.
 //
 // # Timers
 //
-// A case has one [sla.Timer] for the visit to its current state and one for each declared timer. Package sla counts
-// the time, and this package decides when timers start, pause and stop. Expiries, warnings and automatic transitions
-// are computed from the case as alarms. Decide takes the earliest alarm at or before now, turns it into one entry,
-// applies that entry to a working copy of the case, and repeats. A command adds one entry, and then alarms fire again,
-// because the command may have made one due at once. [Decision.After] returns the resulting case.
+// A case has one [sla.Timer] for its current step, and one for each timer that its procedure declares. Package sla
+// counts the time, and this package decides when timers start, pause and stop.
+//
+// An alarm is something that will happen to a case at a known time: an expiry, a warning or an automatic transition.
+// Alarms are computed from the case. Decide takes the earliest alarm at or before now, turns it into one entry, applies
+// that entry to a working copy of the case, and repeats. After the command's entry it fires alarms again, because the
+// command may have made one due at once. [Decision.After] returns the resulting case.
 //
 // # What can be done next
 //
-// [Options] lists what can be done to a case, and [OptionsFor] keeps the options of one person. [Forms] adds the fields
-// that each option asks for. It decides every completed form, so a form and its command cannot disagree.
+// [Options] lists the actions that are possible on a case, and [OptionsFor] lists those that one person may take.
+// [Forms] adds the fields that each action asks for. It also tries each completed form as a command, so that a form
+// reports the refusal that the command would get.
 //
 // # Where the rules are
 //
@@ -39,11 +44,11 @@
 //   - authorise*.go decide who may send a command, and confidential*.go who may read a confidential case.
 //   - input.go checks the values and documents of a command. refusal*.go and field_error.go explain a refusal.
 //   - transition.go chooses a transition, and transition_effects.go writes it into an entry.
-//   - assignee.go and officer.go choose who gets the case. handover.go counts returns for the loop policy.
+//   - assignee.go and officer.go choose who gets the case. handover.go limits how often it is sent back.
 //   - timer*.go start, pause, extend and fire timers. wait.go enforces waits for a date, and class.go records the
-//     district classes that select time limits.
+//     district classes, such as "remote", that select time limits.
 //   - builtin*.go have the commands that no procedure declares, such as claim and forward.
-//   - child*.go have child cases: opinions, and work at other offices.
+//   - child*.go have child cases, which ask other offices for an opinion or for work.
 //   - correction*.go correct values, void and reopen cases, and take transitions back.
 //   - supplement*.go have the documents that an applicant must still supply.
 //   - result*.go check the number, the delivery and the reissue of a result.

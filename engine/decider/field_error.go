@@ -9,14 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// blame says which input a refusal that refuse has returned is about, if its Names do not.
+// blame marks a refusal as being about the one input that has the given key, so that a form can show the error next to
+// that field. It replaces the refusal's Fields and returns the refusal. err must be a *casefile.Refusal.
 func blame(err error, key string, problem casefile.Problem) error {
 	refusal := asRefusal(err)
 	refusal.Fields = []casefile.FieldError{{Key: key, Problem: problem, Reason: refusal.Reason}}
 	return refusal
 }
 
-// withProblem classifies the inputs that a refusal of CodeNeeds names.
+// withProblem sets the kind of problem, such as Missing or NotAccepted, for every input that the refusal err lists, and
+// returns the refusal. err must be a *casefile.Refusal with the code CodeNeeds.
 func withProblem(err error, problem casefile.Problem) error {
 	refusal := asRefusal(err)
 	for i := range refusal.Fields {
@@ -25,8 +27,11 @@ func withProblem(err error, problem casefile.Problem) error {
 	return withArg(refusal, "problem", string(problem))
 }
 
-// problemOf classifies an input that has been refused. One check refuses both a wrong choice of an officer, an answer
-// or a time and the lack of one.
+// problemOf says whether a refused input is Missing or Invalid. It gives the value with which a new refusal starts, and
+// withProblem can replace that.
+//
+// The command's Officer, Answer and Stated fields each have a single check for both problems, so they are Missing if
+// they are empty. Every other input is Invalid here, because a separate check reports missing values.
 func (d *env) problemOf(key string) casefile.Problem {
 	lacksOfficer := key == casefile.OfficerName && d.cmd.Officer == ""
 	lacksAnswer := key == casefile.AnswerName && d.cmd.Answer == 0
@@ -37,10 +42,12 @@ func (d *env) problemOf(key string) casefile.Problem {
 	return casefile.Invalid
 }
 
-// joinRefusals combines the results of independent checks, so that one refusal lists every bad input. It returns nil if
-// all have passed. Each input is listed once, with the first problem that was found. A refusal that is about no input
-// is returned alone if it is the first failure, and is otherwise left for the next attempt. An error that is no refusal
-// means that a check could not be made, and is returned instead of the bad inputs.
+// joinRefusals combines the results of independent checks into one refusal that lists every bad input, so that the user
+// can fix them all at once. Each input is listed once, with the first problem found. It returns nil if all results are
+// nil.
+//
+// Only refusals about inputs can be combined. Any other refusal is returned alone if it comes first, and is otherwise
+// dropped. An error that is not a refusal is returned as soon as it is found.
 func joinRefusals(results ...error) error {
 	var parts []*casefile.Refusal
 	for _, result := range results {
@@ -61,7 +68,7 @@ func joinRefusals(results ...error) error {
 	switch len(parts) {
 	case 0:
 		return nil
-	case 1: // it keeps its own code and arguments, such as the units to choose from
+	case 1: // keep its specific code and arguments, such as the units to choose from
 		return parts[0]
 	}
 	joined := &casefile.Refusal{Code: casefile.CodeNeeds, Event: parts[0].Event, State: parts[0].State, Parts: parts}
@@ -69,7 +76,8 @@ func joinRefusals(results ...error) error {
 	return joined
 }
 
-// appendParts appends a refusal, or the parts of a joined one, unless the inputs in question are listed already.
+// appendParts appends refusal to parts, unless parts already covers every input that refusal is about. If refusal is
+// itself a combination made by joinRefusals, its parts are appended individually.
 func appendParts(parts []*casefile.Refusal, refusal *casefile.Refusal) []*casefile.Refusal {
 	if refusal.Parts != nil {
 		for _, part := range refusal.Parts {
@@ -87,7 +95,8 @@ func appendParts(parts []*casefile.Refusal, refusal *casefile.Refusal) []*casefi
 	return parts
 }
 
-// checkFieldErrors refuses the inputs in which the caller has found a fault.
+// checkFieldErrors returns one refusal for all of d.cmd.FieldErrors, or nil if there are none. These are inputs that
+// the caller found to be unusable before the decision, such as an upload that has expired.
 func (d *env) checkFieldErrors() (refused error) {
 	for _, fieldErr := range d.cmd.FieldErrors {
 		title := d.titleOfKey(fieldErr.Key)
@@ -101,7 +110,9 @@ func (d *env) checkFieldErrors() (refused error) {
 	return refused
 }
 
-// titleOfKey returns the title of any key of a command's input. A key that no procedure declares may be its own title.
+// titleOfKey returns the display name of the command input with the given key, for use in a refusal. It handles
+// built-in keys, such as "extend-" followed by a timer's name, as well as fields and documents. An unknown key is
+// returned as it is.
 func (d *env) titleOfKey(key string) i18n.Text {
 	if timer, isAmount := strings.CutPrefix(key, casefile.ExtendPrefix); isAmount {
 		return d.timerTitle(timer)
@@ -113,7 +124,7 @@ func (d *env) titleOfKey(key string) i18n.Text {
 	case key == casefile.RequestDue && journal.ManagesRequest(d.cmd.Event):
 		return labelRequestDue
 	case d.m.Timer(key) != nil && d.m.Field(key) == nil && d.m.Document(key) == nil:
-		return i18n.Verbatim(key) // the key does not mean the timer of that name
+		return i18n.Verbatim(key) // an input key never refers to the timer of the same name
 	}
 	return d.titleOf(key)
 }

@@ -15,37 +15,45 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Field is one field of an option's form.
+// Field describes one input on the form for an [Option], an action that can be taken on a case. [Forms] creates the
+// fields.
 type Field struct {
-	// Name is the name of the value, the document, the timer to extend, or the child whose unit is chosen.
+	// Name identifies the field. It is the name of a value or a document, of a timer to extend, or of a child case for
+	// which a unit is chosen. See also [Field.Key].
 	Name string
-	// Title is the label that people read.
+	// Title is the label shown to the user.
 	Title i18n.Text
-	// kind says which part of a Command takes the value.
+	// kind says which part of a Command holds the input.
 	kind fieldKind
-	// Type is set for a value, and for no other field.
+	// Type is the type of a data value. It is zero for other fields, such as documents.
 	Type procedure.Type
-	// Declared is the declaration of a value. It is nil for a value that the engine asks for by itself.
+	// Declared is the procedure's declaration of a data value. It is nil for other fields, and for values that the
+	// engine itself asks for.
 	Declared *procedure.Field
 	// Need says whether the field must be filled in.
 	Need FieldNeed
-	// Filled means that the command has a value for the field. A unit must also be one of
-	// the choices.
+	// Filled reports whether the command passed to Forms has a value for the field. A unit counts only if it is among
+	// Choices.
 	Filled bool
 
-	// Choices are the only possible values. They are nil if any value will do.
+	// Choices lists the allowed values. It is nil if the value is not chosen from a list.
 	Choices []Choice
-	// Min and Max are inclusive bounds of a number, a date, an instant or an amount, written like the value itself.
+	// Min and Max are the inclusive bounds of a number, date, time or extension, in the same format as the value. An
+	// empty string means no bound.
 	Min, Max string
-	// HasFileLimits reports that the types and the size that a document declares bind the actor.
+	// HasFileLimits reports whether the file types and size that the procedure declares for this document apply. They
+	// apply only to applicants.
 	HasFileLimits bool
-	// NeedsFile reports that the move issues this document, which therefore cannot be received on paper.
+	// NeedsFile reports whether the document must be uploaded as a file rather than received on paper, because the
+	// transition issues it or the applicant will download it.
 	NeedsFile bool
-	// Granted is the extension that the amount in a correction would replace. It is zero for any other field.
+	// Granted is set on a form that corrects a timer's extension, and is the extension that would be replaced. It is
+	// zero for any other field.
 	Granted calendar.Limit
 }
 
-// Key returns the key under which a command's input has the field.
+// Key returns the key that identifies the field in a command's input and in a refusal. It is Name, with the prefix
+// "extend-" for the extension of a timer, or "unit-" for the unit of a child case.
 func (f *Field) Key() string {
 	switch f.kind {
 	case amountField:
@@ -59,66 +67,70 @@ func (f *Field) Key() string {
 // IsDocument reports whether the field asks for a document.
 func (f *Field) IsDocument() bool { return f.kind == documentField }
 
-// Choice is a possible value of a field.
+// Choice is one of the allowed values of a [Field].
 type Choice struct {
-	// Value is what the command must carry.
+	// Value is the value to send in the command.
 	Value string
-	// Title is what people read instead of Value. It may be zero.
+	// Title is the label to show instead of Value. It may be zero.
 	Title i18n.Text
 }
 
 // fieldKind tells which part of a Command holds the field's value.
 type fieldKind string
 
-// The kinds of fields.
 const (
-	valueField     fieldKind = "value"      // the value of a data field; in Command.Inputs
-	reasonField    fieldKind = "reason"     // a reason or note, as any text; in Command.Inputs
-	documentField  fieldKind = "document"   // a document to hand in; in Command.Documents
-	lacksField     fieldKind = "lacks"      // the documents to ask for; in Command.Lacks and ExtraDocuments
-	amountField    fieldKind = "amount"     // how much to extend a limit, by default the most allowed; in Command.Amounts
+	valueField    fieldKind = "value"    // a data value; in Command.Inputs
+	reasonField   fieldKind = "reason"   // a free-text reason or note; in Command.Inputs
+	documentField fieldKind = "document" // a document to hand in; in Command.Documents
+	// the documents to request from the applicant; in Command.Lacks and ExtraDocuments
+	lacksField fieldKind = "lacks"
+	// how much to extend a timer, by default the most allowed; in Command.Amounts
+	amountField    fieldKind = "amount"
 	unitField      fieldKind = "unit"       // the unit that gets the case; in Command.Unit
 	childUnitField fieldKind = "child_unit" // the unit that gets a child case; in Command.Units
 	officerField   fieldKind = "officer"    // the officer whom the command concerns; in Command.Officer
-	answerField    fieldKind = "answer"     // the answer to accept or return; in Command.Answer
+	answerField    fieldKind = "answer"     // the explanation to accept or return; in Command.Answer
 )
 
-// FieldNeed tells whether a field must be filled in.
+// FieldNeed says whether a [Field] must be filled in.
 type FieldNeed string
 
 // The values of FieldNeed.
 const (
-	Required FieldNeed = "required" // the command is refused without it
-	Optional FieldNeed = "optional" // it may be left out
-	// Conditional means that other fields determine whether this one is required or refused.
-	// Call Forms again once they are filled in.
+	Required FieldNeed = "required" // the command is refused without the field
+	Optional FieldNeed = "optional" // the field may be left out
+	// Conditional means that the field may be required or not accepted, depending on fields that are not filled in yet.
+	// Call [Forms] again once they are.
 	Conditional FieldNeed = "depends"
 )
 
 // isMissing reports whether the field is required and not filled in.
 func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 
-// Forms returns the options of the case for cmd's actor, each with its form filled in from cmd. If cmd names an event,
-// only that option is returned. An option that the actor may not choose has a Refusal. One that is not refused while
-// its form is built, and has all required fields filled in, is tried as a command and gets the Refusal of that trial,
-// if any. Declared values and documents that an option does not take are ignored here, and must be left out of the real
-// command. The officer of a move is checked only if cmd names that move. Unless cmd names it, a supervising command, or
-// one that manages requests, is listed only for an officer who can give it.
-// Apart from that, the actor Engine means anybody, and skips the trial and
-// the checks of who may act.
+// Forms returns the actions that can be taken on case c, each with the fields of its form, so that a user interface can
+// display and validate them. cmd holds the actor and whatever they have entered so far. If cmd.Event is set, only the
+// option for that event is returned. The other arguments are as for [DecideIn].
 //
-// The other arguments and the error are as for DecideIn.
+// An option has a Refusal if the actor may not choose it, or if its input is invalid. Once all required fields are
+// filled in, Forms also tries the option as a command, and reports any refusal from that trial. A refusal is never
+// returned as the error.
+//
+// All the forms share cmd, so each option ignores the values and documents that are meant for other options. The real
+// command must leave those out. Likewise, a transition ignores cmd.Officer unless cmd.Event names that transition.
+//
+// To get forms for nobody in particular, use the actor [journal.Engine], which skips authorisation and the trial.
+// Commands that supervise the case or manage its child cases are listed only for an officer who may send them, unless
+// cmd.Event names them.
 func Forms(
 	m *procedure.Machine, calendars casefile.Calendars, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
 ) ([]Option, error) {
-	// The forms are for the case as a command would find it, after its due timers have fired. A case that is not opened
-	// has no timers.
+	// Fire the due timers first, so that the forms are for the case as a command would find it.
 	builder := formBuilder{m: m, calendars: calendars, org: org, c: c}
 	if c.Started() {
 		if err := DecideIn(m, calendars, org, c, nil, now, &builder.buf); err != nil {
 			return nil, err
 		}
-		builder.c = builder.buf.After().Clone() // each option's form and trial overwrite the buffer
+		builder.c = builder.buf.After().Clone() // building each form overwrites the buffer
 	}
 	builder.now = calendar.Later(calendar.Truncate(now), builder.c.At)
 
@@ -131,7 +143,7 @@ func Forms(
 	return options, nil
 }
 
-// formBuilder builds the forms of one case.
+// formBuilder holds the arguments of one call to [Forms], and a Decision that is reused for each form.
 type formBuilder struct {
 	m         *procedure.Machine
 	calendars casefile.Calendars
@@ -141,7 +153,8 @@ type formBuilder struct {
 	buf       Decision
 }
 
-// options returns the options that get a form: all that are not disabled, or the one whose event cmd names.
+// options returns the actions for which to build a form, leaving out those in cmd.Disabled. If cmd.Event is set, it
+// returns only the option for that event, even if the event is not currently possible.
 func (f *formBuilder) options(cmd *Command) []Option {
 	options := slices.Concat(
 		Options(f.m, f.org.At(f.now), f.c, f.now),
@@ -160,19 +173,20 @@ func (f *formBuilder) options(cmd *Command) []Option {
 		return options
 	}
 
-	// The event is not listed, but still gets an option, so that a refusal can say why it is impossible. An erasure is
-	// never listed, and gets its form in this way too.
+	// Return an option for an unlisted event too, so that its refusal can say why it is impossible. The command that
+	// erases personal data is never listed, and also gets its form this way.
 	impossible := builtinOption(cmd.Event)
 	impossible.By = nil
-	// builtinOption has no title for an event that the procedure declares, such as a move of another state.
+	// builtinOption has no title for an event that the procedure declares, such as a transition of another state.
 	if event := f.m.Event(cmd.Event); event != nil {
 		impossible.Title = event.Title
 	}
 	return []Option{impossible}
 }
 
-// fill sets the option's Fields and Refusal. If buildForm refuses nothing, the form is complete and the actor is not
-// Engine, DecideIn has the last word, so that the form agrees with the command.
+// fill builds the form for option from the input in cmd, and sets option.Fields and option.Refusal. If the form is
+// complete and valid so far, fill also tries it as a command with DecideIn, so that the form reports the refusal that
+// the real command would get. A refusal is never returned as the error.
 func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	d, err := f.deciderFor(option, cmd)
 	if err != nil {
@@ -180,7 +194,7 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	}
 
 	err = d.buildForm(option, f.now)
-	err = joinRefusals(err, d.checkFieldErrors()) // even an incomplete form says what cannot be used
+	err = joinRefusals(err, d.checkFieldErrors()) // report unusable input even if the form is incomplete
 	if errors.As(err, &option.Refusal) {
 		d.listAllowed(option.Refusal, f.now) // as DecideIn does for the refusal of the trial below
 		return nil
@@ -189,8 +203,8 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 		return err
 	}
 
-	// A trial would be refused for the fields that have yet to be filled in. The actor Engine stands for anybody, so
-	// there is no person whose command could be tried.
+	// Skip the trial if it would only be refused for missing fields, or if there is no real actor: Engine stands for
+	// anybody.
 	isIncomplete := slices.ContainsFunc(option.Fields, func(field Field) bool { return field.isMissing() })
 	if cmd.Actor == journal.Engine || isIncomplete {
 		return nil
@@ -198,7 +212,7 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 
 	trial := trimToForm(option, d.cmd)
 	if option.Event == journal.EventErase {
-		trial.Documents = cmd.Documents // they name what to erase, and were dropped because no field has their names
+		trial.Documents = cmd.Documents // they name what to erase, and trimToForm has dropped them
 	}
 	err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
 	if errors.As(err, &option.Refusal) {
@@ -207,10 +221,11 @@ func (f *formBuilder) fill(option *Option, cmd *Command) error {
 	return err
 }
 
-// deciderFor returns a decider that builds the form of one option. It works in f.buf, on a fresh copy of the case.
+// deciderFor returns a decider for building the form of option o. The decider works on a fresh copy of the case in
+// f.buf, and its command has only the input in cmd that is meant for o.
 func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
 	d := f.buf.begin(env{m: f.m, calendars: f.calendars, org: f.org, c: f.c})
-	d.waive = WaiveNeeds // missing input is a field to fill in, and no refusal
+	d.waive = WaiveNeeds // missing input is a field to fill in, not a reason to refuse
 	d.cal = calendarOf(f.calendars, f.c, f.now)
 	if d.cal == nil {
 		return nil, errCalendar
@@ -221,8 +236,9 @@ func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
 	return d, nil
 }
 
-// buildForm lists the option's fields. It returns the refusal, if any, that it finds without a trial of the command.
-// The fields of a declared move are listed even then, although those of its branch may be missing.
+// buildForm adds to option.Fields the inputs that the action asks for. It returns any refusal that it can find without
+// running the command, such as an unauthorised actor or an invalid value. A transition's own fields are added even
+// after a refusal, but fields that depend on the branch taken may then be missing.
 func (d *decider) buildForm(option *Option, now time.Time) error {
 	trans := option.Transition
 	if trans == nil {
@@ -237,13 +253,13 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 	option.IsRepeat = mayOnlyRepeat(d.c, trans)
 	option.Needs = d.needsOfForm(trans, option.Needs)
 	d.addNeedFields(option, now)
-	// An opening may also accept the applicant's contact details for the receipt, which are not among its needs.
+	// An opening may also accept the applicant's contact details, which are not listed in Needs.
 	for _, need := range trans.Contact {
 		option.Fields = append(option.Fields, d.needField(trans, need, now))
 	}
 	for _, name := range d.c.Lacks {
-		// Extra documents are requested in free words, so they are not among the declared needs of any move. They
-		// are optional, unless needsOfForm has added them.
+		// Lacks names the documents that are awaited from the applicant. An "extra" document among them was requested
+		// in free text, so no transition declares it. Offer it as optional, unless needsOfForm has already required it.
 		if d.c.HasExtraDocument(name) && takesExtraDocuments(d.m, d.c, trans) && !procedure.HasNeed(option.Needs, name) {
 			option.Fields = append(option.Fields, d.needField(trans, procedure.Need{Name: name, Optional: true}, now))
 		}
@@ -252,23 +268,24 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 	tooEarly := d.checkWaitBeforeInput(trans, now)
 	badInput := d.addTransitionFields(option, d.draft(now, journal.Moved))
 	d.addReasonForNumber(option, now)
-	// If the move can end a wait for the applicant, an officer may state when they came, so that the office's time
-	// counts from then and not from when the move is entered.
+	// If the transition can end a wait for the applicant, let an officer state when the applicant came. The office's
+	// time then counts from that moment, not from when the transition is entered.
 	if d.takesStatedSupply(trans) {
 		option.Fields = append(option.Fields, d.supplyField(now))
 	}
 
-	// The command would meet these refusals in this order.
+	// Report the refusals in the order in which the real command checks for them.
 	return cmp.Or(refused, tooEarly, badInput)
 }
 
-// buildBuiltinForm is buildForm for an option that has no declared move.
+// buildBuiltinForm adds to o.Fields the inputs of a built-in command, such as a claim or a correction. It returns any
+// refusal that it can find without running the command.
 func (d *decider) buildBuiltinForm(o *Option, now time.Time) error {
 	trans, err := d.resolveEvent(now)
 	if err != nil {
 		return err
 	}
-	if trans != nil { // a move without an option is one that only the parent makes
+	if trans != nil { // the event is a transition that only the parent case can make, so it has no form
 		return nil
 	}
 
@@ -280,8 +297,9 @@ func (d *decider) buildBuiltinForm(o *Option, now time.Time) error {
 	return refused
 }
 
-// checkActorMayChoose refuses an option that the actor may not choose. The actor Engine stands for anybody, and
-// is refused only a move that is used up.
+// checkActorMayChoose returns a refusal if the command's actor may not take the action o. In a form, the actor
+// journal.Engine stands for anybody, and is refused only a transition that has already been made as often as the
+// procedure allows.
 func (d *env) checkActorMayChoose(o *Option, now time.Time) error {
 	if d.cmd.Actor != journal.Engine {
 		return d.authoriseOption(o, now)
@@ -292,7 +310,7 @@ func (d *env) checkActorMayChoose(o *Option, now time.Time) error {
 	return nil
 }
 
-// addNeedFields adds a field for each need of the option, except those that the actor may not fill.
+// addNeedFields adds to o.Fields a form field for each input in o.Needs, except those that the actor may not fill in.
 func (d *env) addNeedFields(o *Option, now time.Time) {
 	for _, need := range o.Needs {
 		if d.mayFill(need.Name) {
@@ -301,7 +319,8 @@ func (d *env) addNeedFields(o *Option, now time.Time) {
 	}
 }
 
-// officerField returns the required choice of Command.Officer.
+// officerField returns a required form field that offers the given officers as choices. Its value goes into
+// Command.Officer.
 func (d *env) officerField(title i18n.Text, officers []string) Field {
 	f := Field{Name: casefile.OfficerName, Title: title, kind: officerField, Need: Required, Filled: d.cmd.Officer != ""}
 	for _, officer := range officers {
@@ -310,15 +329,17 @@ func (d *env) officerField(title i18n.Text, officers []string) Field {
 	return f
 }
 
-// addTransitionFields adds the fields of the move's extensions, of the branch that it will take, and of the state to
-// which that leads. It returns the first refusal, and the fields may then be incomplete.
+// addTransitionFields adds to option the form fields that go beyond the transition's own inputs: the amounts by which
+// it extends timers, the inputs of the branch that it will take, and the choice of who gets the case next. draft is a
+// scratch entry for checking the input so far. The function stops at the first refusal, so the fields may then be
+// incomplete.
 func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) error {
 	trans := option.Transition
 	for i := range trans.Extends {
 		option.Fields = append(option.Fields, d.amountField(&trans.Extends[i]))
 	}
 
-	// The branch is unknown while the input is faulty, or lacks a field that a guard reads.
+	// The branch cannot be determined while the input is invalid, or lacks a field that a guard reads.
 	if err := d.checkInput(draft, trans); err != nil {
 		d.addConditionalFields(option, draft.At)
 		return err
@@ -344,25 +365,27 @@ func (d *decider) addTransitionFields(option *Option, draft *journal.Entry) erro
 	return d.addUnitFields(option, draft.At, way)
 }
 
-// addBranchFields completes the form with what the chosen branch needs and issues. buildForm has added the needs of
-// the move itself.
+// addBranchFields updates the form of option once the transition's branch, way.branch, is known. It adds fields for the
+// inputs of that branch, and marks the documents that must be uploaded as files. buildForm has already added the inputs
+// of the transition itself.
 func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 	for _, need := range currentNeeds(d.m, d.c, option.Transition, way.branch.Needs) {
-		if !d.mayFill(need.Name) { // it would be refused, so the form does not ask for it
+		if !d.mayFill(need.Name) {
 			continue
 		}
 
 		field := d.needField(option.Transition, need, now)
 		if !procedure.HasNeed(option.Needs, need.Name) {
 			option.Fields = append(option.Fields, field)
-		} else if field.Need == Required { // a branch may require what is optional for its move
+		} else if field.Need == Required { // a branch may require an input that is optional for its transition
 			listed := slices.IndexFunc(option.Fields, func(f Field) bool { return f.Name == need.Name })
 			option.Fields[listed].Need = Required
 		}
 	}
 
-	// A document that the move issues needs a file, and cannot be received on paper. IsAttachment excludes the names of
-	// the standard papers, such as "receipt": a move that issues one does not issue a document of that name.
+	// A document that the transition issues needs a file, and cannot be received on paper. A transition can also issue
+	// built-in papers, such as "receipt". IsAttachment is false for those, so that a declared document of the same name
+	// is not mistaken for one.
 	for i := range option.Fields {
 		field := &option.Fields[i]
 		document := procedure.IssuedDocument(field.Name)
@@ -374,10 +397,11 @@ func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 	}
 }
 
-// amountField returns the field that says by how much a move extends a timer.
+// amountField returns the optional form field that says by how much a transition extends a timer. Its Max is the amount
+// that the procedure declares in extension.
 func (d *env) amountField(extension *procedure.Extension) Field {
 	most := extension.Limit
-	most.CutOff = 0 // checkAmount refuses an amount that has one
+	most.CutOff = 0 // checkAmount refuses an amount with a cut-off time
 
 	title := d.timerTitle(extension.Timer)
 	field := Field{Name: extension.Timer, Title: title, kind: amountField, Need: Optional, Max: LimitText(most)}
@@ -385,7 +409,9 @@ func (d *env) amountField(extension *procedure.Extension) Field {
 	return field
 }
 
-// addConditionalFields adds, as Conditional, the needs of every branch that the form does not have yet.
+// addConditionalFields adds a Conditional form field for each input of any branch of o's transition, unless the form
+// already has that field or the actor may not fill it in. It is used while the input so far does not determine which
+// branch will be taken.
 func (d *env) addConditionalFields(o *Option, now time.Time) {
 	for i := range o.Transition.Branches {
 		for _, need := range o.Transition.Branches[i].Needs {
@@ -401,12 +427,16 @@ func (d *env) addConditionalFields(o *Option, now time.Time) {
 	}
 }
 
-// addUnitFields adds the fields in which units are chosen. Unless the next holder's unit has yet to be chosen, it then
-// checks that unit, may offer a choice of its officers, and checks the loop policy.
+// addUnitFields adds to option the form fields that choose who gets the work in the next state, way.to: a unit for the
+// case, a unit for each child case, and possibly an officer. A unit field is added only if there are several units to
+// choose from.
+//
+// Once the next unit is known, addUnitFields returns a refusal if the case cannot go to that unit, for example because
+// it has been sent back too often.
 func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err error) {
 	to := way.to
 	next := transitionPlan{route: way}
-	mayChoose := d.cmd.Actor != journal.Applicant // an applicant does not know the office, so pickUnit chooses for them
+	mayChoose := d.cmd.Actor != journal.Applicant // applicants do not know the units, so pickUnit chooses for them
 	if mayChoose {
 		next.choice = d.addChildUnitFields(option, to)
 	}
@@ -414,7 +444,8 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 	named := ""
 	bound := d.c.UnitsFor(d.m, d.view, to.Owner)
 	hasDefault := slices.Contains(bound, d.defaultUnit(to.Owner, bound))
-	// With one bound unit or none, there is nothing to choose. nextAssignee refuses below if no unit can get the case.
+	// If the role has at most one unit, there is nothing to choose. nextAssignee refuses below if no unit can get the
+	// case.
 	if mayChoose && len(bound) > 1 {
 		field := d.unitField(casefile.UnitName, labelUnit, unitField, bound, d.cmd.Unit)
 		if hasDefault {
@@ -439,15 +470,19 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 	return d.checkLoopPolicy(next)
 }
 
-// addChildUnitFields adds the choice of a unit for each child case that a state requests, if several units can be
-// asked. It returns the command's choice, which counts only once the form has such a field.
+// addChildUnitFields adds to option a form field for each child case that the next state requests, if the child could
+// go to several units. It returns the units that the command has chosen for the children, or the zero unitChoice if it
+// added no field.
+//
+// A confidential case sends no request for another office to perform its steps (staysAtDesk), so such a child gets no
+// field.
 func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choice unitChoice) {
 	for i := range to.Opens {
 		child := &to.Opens[i]
 		units := d.unitsToAsk(child)
 		isRequested, err := d.asks(child, choice)
 		if err != nil {
-			continue // the trial of the completed form reports a guard that fails
+			continue // the trial of the completed form reports the guard's error
 		}
 		staysAtDesk := child.IsSteps() && d.m.Confidential
 		if !isRequested || staysAtDesk || child.At == "" || len(units) <= 1 {
@@ -462,14 +497,15 @@ func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choic
 	return choice
 }
 
-// guardsRead reports whether a guard of the move reads the field.
+// guardsRead reports whether a guard (condition) of trans, or of any of its branches, reads field.
 func guardsRead(trans *procedure.Transition, field string) bool {
 	branchReads := func(b procedure.Branch) bool { return b.When.Reads(field) }
 	return trans.When.Reads(field) || slices.ContainsFunc(trans.Branches, branchReads)
 }
 
-// unitField returns a field that chooses among the bound units. Another field may have
-// changed the choices, so a named unit counts as filled in only while it is among them.
+// unitField returns a required form field for choosing a unit. The bound parameter lists the choices, and the named
+// parameter is the user's choice so far, or "". The field counts as filled in only if that choice is still on the list,
+// because editing another field can change the list.
 func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []string, named string) Field {
 	field := Field{Name: name, Title: title, kind: kind, Need: Required}
 	field.Filled = slices.Contains(bound, d.view.CurrentUnit(named))
@@ -484,11 +520,12 @@ func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []st
 	return field
 }
 
-// needField returns the field for one need. mv is nil for a built-in event.
+// needField returns the form field for need, one input of the transition trans. The input may be a data value, a
+// document, the reason, or the list of documents to request from the applicant. trans is nil for a built-in command.
 func (d *env) needField(trans *procedure.Transition, need procedure.Need, now time.Time) Field {
 	field := Field{Name: need.Name, Need: Required, Filled: d.hasInput(need.Name)}
-	// While the case waits for extra documents, a required document is spared if the case has it and it was not
-	// requested. The applicant need not bring it again.
+	// An officer may have requested further documents in free text. The applicant then need not bring again a document
+	// that the case already has, and isSpared reports that.
 	if need.Optional || d.isSpared(need.Name) {
 		field.Need = Optional
 	}
@@ -502,7 +539,7 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 		field.kind = lacksField
 		field.Title = labelLacks
 		field.Choices = d.requestableDocuments()
-		if len(d.cmd.ExtraDocuments) > 0 { // the request names documents in free text, which is enough
+		if len(d.cmd.ExtraDocuments) > 0 { // requesting documents in free text is enough
 			field.Need = Optional
 		}
 		if trans != nil && mayOnlyRepeat(d.c, trans) {
@@ -510,14 +547,14 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 			field.Choices = slices.DeleteFunc(field.Choices, isOther)
 			field.Need = Required
 		}
-	case declared == nil: // any other need that is not a field is a document
+	case declared == nil: // any other input that is not a declared field is a document
 		field.kind = documentField
 		field.Title = d.titleOf(need.Name)
-		// The types and the size that a document declares bind applicants. An officer may enter any file.
+		// The declared file types and size apply only to applicants. An officer may enter any file.
 		field.HasFileLimits = d.cmd.Actor == journal.Applicant
 	default:
-		// checkInput refuses past dates in a move that suspends the case or apologises for a delay, so the form says so.
-		// It cannot check a personal one, which the audit has to decide again without its value.
+		// checkInput refuses past dates in a transition that suspends the case or apologises for a delay, so show that
+		// bound. It does not check personal values, because an audit must repeat the decision without them.
 		onlyFuture := trans != nil && needsFutureDates(trans) && !declared.Personal
 		d.describeValue(&field, declared, onlyFuture, now)
 		if onlyFuture && isOnlyForApology(trans, need.Name) {
@@ -527,8 +564,12 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 	return field
 }
 
-// requestableDocuments returns the documents that the applicant can be asked for: the declared ones that are not
-// the office's own, and the extra documents that the case has received. An application can lack only what it takes.
+// requestableDocuments returns the documents that an officer can request from the applicant:
+//
+//   - the documents that the procedure declares, except those that only the office files, such as a draft decision;
+//   - undeclared documents that were requested earlier in free text, and that the case has received.
+//
+// When an officer opens a case with documents missing, only the documents that the opening accepts are listed.
 func (d *env) requestableDocuments() (choices []Choice) {
 	isApplication := mayNameLacks(d.m, d.c, d.cmd)
 	for _, doc := range d.m.Documents {
@@ -545,8 +586,8 @@ func (d *env) requestableDocuments() (choices []Choice) {
 	return choices
 }
 
-// describeValue makes field ask for a value, with the type, choices and bounds of a declared field. With onlyFuture,
-// a date or an instant has the lower bound that checkFutureDates enforces.
+// describeValue sets up the form field for a data value, by copying the title, type, choices and bounds from the
+// procedure's declaration. If onlyFuture is set, a date must instead be today or later, and a time must be after now.
 func (d *env) describeValue(field *Field, declared *procedure.Field, onlyFuture bool, now time.Time) {
 	field.kind = valueField
 	field.Title = declared.Title
@@ -557,7 +598,7 @@ func (d *env) describeValue(field *Field, declared *procedure.Field, onlyFuture 
 	}
 
 	switch {
-	case declared.Type == procedure.String: // its Min and Max count characters, and so are no bounds of the value
+	case declared.Type == procedure.String: // the declared Min and Max limit the length, not the value
 	case declared.Type == procedure.Date && onlyFuture:
 		field.Min = d.cal.DateOf(now).String()
 	case declared.Type == procedure.Instant && onlyFuture:
@@ -566,7 +607,7 @@ func (d *env) describeValue(field *Field, declared *procedure.Field, onlyFuture 
 		field.Min = declared.Min
 		field.Max = declared.Max
 	}
-	// parseValue refuses a negative payment of the fee, whatever the field declares, so the bound is at least 0.
+	// parseValue refuses a negative fee payment whatever the field declares, so raise the lower bound to 0.
 	if isFeePaid(declared) && (field.Min == "" || strings.HasPrefix(field.Min, "-")) {
 		field.Min = "0"
 	}

@@ -9,20 +9,21 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// commandFor returns a copy of cmd for one option, without the values, documents, amounts and requests for documents
-// meant for other options. Values and documents with unknown names are kept, so that they can be refused.
+// commandFor returns a copy of cmd with only the input that is meant for option. [Forms] builds the forms of all
+// options from a single command, so input for the other options must be removed, or it would be refused. Values and
+// documents with unknown names are kept, so that they are reported as errors.
 func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	trans := option.Transition
-	if trans == nil { // a built-in event has no move, so a stand-in lets the tests below read its needs
+	if trans == nil { // a built-in command has no transition, so make a stand-in for the checks below
 		trans = &procedure.Transition{Needs: option.Needs}
-	} else { // the case and the command can add to a move's needs
+	} else { // the case and the command can require more inputs than the transition declares
 		extended := *trans
 		extended.Needs = needsOfCommand(f.m, f.c, cmd, trans, trans.Needs)
 		trans = &extended
 	}
 
 	isOtherInput := func(in journal.Input) bool {
-		// The reason is not a field, but it too may be meant for another option, and is no unknown name to refuse.
+		// The reason is not a declared field, but it is a known input that may be meant for another option.
 		isDeclared := in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil
 		return isDeclared && !trans.AcceptsInput(in.Name)
 	}
@@ -33,22 +34,24 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 		if f.m.Document(doc.Name) != nil && !trans.AcceptsInput(doc.Name) {
 			return true
 		}
-		// A built-in event keeps the extra documents, because a reopening takes those that the case was waiting for.
+		// A built-in command keeps the extra documents (those requested in free text), because reopening a case accepts
+		// the ones that the case was waiting for.
 		if option.Transition == nil || !f.c.HasExtraDocument(doc.Name) {
 			return false
 		}
-		// needsOfCommand may have made an extra document a need of the move, as in an applicant's supplement.
+		// An extra document belongs to another option unless this transition takes such documents, or needsOfCommand
+		// has required it above, as when an applicant supplies missing documents.
 		return !takesExtraDocuments(f.m, f.c, option.Transition) && !trans.AcceptsInput(doc.Name)
 	}
 
-	// An amount belongs to the moves that extend its timer. It is meant for a correction only if the command names one.
+	// An amount is meant for the transitions that extend its timer, or for a correction if cmd.Event names one.
 	isOtherAmount := func(amount Amount) bool {
 		return cmd.Event != journal.EventCorrect && trans.Extension(amount.Timer) == nil
 	}
 
-	// A faulty input goes to the options that accept its key. If the key is no declared document, as with an amount,
-	// it also goes to the only option, which is the named event or the opening. A key that the caller has marked as
-	// not accepted goes to none.
+	// FieldErrors lists the inputs that the caller has already rejected. Keep such an error for the options that accept
+	// its key. If there is only one option, also keep an error about anything but a declared document, such as an
+	// amount. Drop every error that is marked NotAccepted; such input is simply ignored.
 	isOnlyOption := cmd.Event != "" || !f.c.Started()
 	isOtherFieldError := func(fieldErr casefile.FieldError) bool {
 		isDocument := f.m.Document(fieldErr.Key) != nil
@@ -63,7 +66,7 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), isOtherDocument)
 	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), isOtherAmount)
 
-	// Unless the command names this move, its officer is meant for a built-in command, such as an assignment.
+	// Unless cmd.Event names this transition, Officer is meant for a built-in command, such as an assignment.
 	if option.Transition != nil && cmd.Event == "" {
 		out.Officer = ""
 	}
@@ -74,9 +77,9 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	return &out
 }
 
-// trimToForm returns a copy of cmd for the trial of an option. Of the values, documents, requests for documents and
-// units, it keeps only those that fill in a field of the option's form. The others, such as a value that only another
-// branch takes, could get the trial refused.
+// trimToForm returns a copy of cmd that keeps only the values, documents and units that fill in a field of option's
+// form. [Forms] tries this copy as a command. Other input, such as a value for a branch that is not taken, could get
+// the trial refused.
 func trimToForm(option *Option, cmd *Command) *Command {
 	isFilled := func(name string, kinds ...fieldKind) bool {
 		return slices.ContainsFunc(option.Fields, func(f Field) bool {
@@ -103,11 +106,11 @@ func trimToForm(option *Option, cmd *Command) *Command {
 		out.Unit = ""
 		out.Request.Unit = ""
 	}
-	if !isFilled(casefile.RequestDue, valueField) { // a request whose limit the procedure gives would refuse a date
+	if !isFilled(casefile.RequestDue, valueField) { // a date is refused if the procedure sets the request's time limit
 		out.Request.Due = 0
 	}
-	// A move refuses a stated time that it does not take, so its trial must not carry one. A built-in command keeps the
-	// time, as it does in a correction's preview: checkOwnFields checks it for a correction, and the others ignore it.
+	// A transition refuses a Stated time that it does not accept, so remove it. A built-in command keeps the time, as
+	// in the preview of a correction: checkOwnFields checks it for a correction, and the other commands ignore it.
 	if option.Transition != nil && !isFilled(casefile.StatedName, valueField) {
 		out.Stated = time.Time{}
 	}

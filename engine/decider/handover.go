@@ -10,15 +10,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file records the handovers of a case, and enforces its loop policy. Package loop says which handover is a return.
-// The parties are units and other offices, and a dissolved unit counts as its successor.
+// This file records handovers and enforces the loop policy.
+//
+// A handover passes a case from one party (a unit or another office) to another. It is a return if it sends the case
+// back and reverses the last handover between the same two parties; see package loop. A procedure's loop policy limits
+// the number of returns between any two parties. A dissolved unit counts as its successor.
 
-// currentPair returns the two parties of a handover as they are now.
+// currentPair returns the two parties of the handover h, replacing any unit that has since been dissolved by its
+// successor.
 func (d *env) currentPair(h loop.Handover) loop.Pair {
 	return loop.PairOf(d.view.CurrentUnit(h.From), d.view.CurrentUnit(h.To))
 }
 
-// exchangeOf returns what has passed between two parties so far, and between the units that they have succeeded.
+// exchangeOf returns the last handover of the case between the two units or offices in pair, and how many times they
+// have sent the case back to each other. Handovers of a dissolved unit count for its successor.
 func (d *env) exchangeOf(pair loop.Pair) (exchange loop.Exchange) {
 	for _, h := range d.c.Fold.Handovers {
 		if d.currentPair(h) == pair && h.Seq > exchange.Last.Seq {
@@ -33,7 +38,11 @@ func (d *env) exchangeOf(pair loop.Pair) (exchange loop.Exchange) {
 	return exchange
 }
 
-// newHandover describes the change from the party that has the case to another; see [Holder.Party].
+// newHandover returns the journal's record of passing the case from its current unit or office to the given one. The
+// record is zero if the case does not change hands, or if either side is "".
+//
+// The handover is a return if sendsBack is set and the last handover between the two went the other way. The record
+// then says whether this is their first return, their second, and so on, so that the procedure can limit returns.
 func (d *env) newHandover(to string, sendsBack bool) journal.Handover {
 	from := d.c.Assignee.Party()
 	if from == "" || to == "" || from == to {
@@ -45,17 +54,19 @@ func (d *env) newHandover(to string, sendsBack bool) journal.Handover {
 	return journal.Handover{From: from, To: to, ReturnNumber: returned.Number, Reverses: returned.Reverses}
 }
 
-// checkLoopPolicy refuses a return that exceeds the loop policy.
+// checkLoopPolicy refuses a planned transition if it would send the case back between the same two units more often
+// than the procedure's loop policy allows. For example, if the policy's AtMost is 2, the third return is refused. It
+// returns nil if the procedure has no loop policy.
 func (d *env) checkLoopPolicy(next transitionPlan) error {
 	policy := d.m.LoopPolicy
-	// While the case is at another office, a move that the holder may make is taken to record what that office has
-	// done, so refusing such a return would undo nothing.
+	// While another office has the case, the assignee's transitions only record what that office has already done.
+	// Refusing to record a return would not undo it, so the policy does not apply.
 	isOfficeTransition := !d.c.Assignee.Office.IsZero() && slices.Contains(next.transition.By, procedure.ByAssignee)
 	if policy == nil || isOfficeTransition {
 		return nil
 	}
 	handover := d.newHandover(next.assignee.Party(), next.sendsBack())
-	if handover.ReturnNumber <= policy.AtMost { // the number is 0 if the move is no return
+	if handover.ReturnNumber <= policy.AtMost { // ReturnNumber is 0 if this is not a return
 		return nil
 	}
 
@@ -64,8 +75,9 @@ func (d *env) checkLoopPolicy(next transitionPlan) error {
 	return withArg(refusal, "limit", strconv.Itoa(policy.AtMost))
 }
 
-// recordPolicyRefusal turns the draft of a refused return, with the command's input, into
-// a RefusedByPolicy entry that cites the earlier returns, and emits it.
+// recordPolicyRefusal records in the journal that a handover was refused, because the same two units had already sent
+// the case back to each other too often. It turns e, the draft of the refused transition, into a RefusedByPolicy entry
+// and emits it. The entry keeps the command's input, and lists the earlier returns as evidence.
 func (d *decider) recordPolicyRefusal(e *journal.Entry, handover journal.Handover) error {
 	e.Kind = journal.RefusedByPolicy
 	e.Handover = handover
@@ -79,7 +91,9 @@ func (d *decider) recordPolicyRefusal(e *journal.Entry, handover journal.Handove
 	return d.emit(e)
 }
 
-// wasRefusedBefore reports whether this visit has a refused return between the units of a handover.
+// wasRefusedBefore reports whether a return of the case has already been refused since the case entered its current
+// state. A procedure's loop policy limits how often two units may send a case back to each other, and only the first
+// refusal is recorded in the journal. The handover argument identifies the two units.
 func (d *env) wasRefusedBefore(handover journal.Handover) bool {
 	pair := loop.PairOf(handover.From, handover.To)
 	return slices.ContainsFunc(d.c.Fold.RefusedReturns, func(h loop.Handover) bool { return d.currentPair(h) == pair })

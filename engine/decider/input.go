@@ -14,13 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkInput copies the command's input into the draft and checks it against the move. Values must be well typed, dates
-// must not be past where the move demands it, and extensions must be allowed. Unless needs are waived, the needs of the
-// move itself must pass checkRequired, and the command may carry nothing that the move does not accept.
+// checkInput copies the command's values and documents into the entry e, and validates them for the transition trans.
+// It returns one refusal that lists all the bad inputs: those that are missing, invalid or not accepted by trans. With
+// WaiveNeeds, inputs that are missing or that trans does not accept are allowed.
+//
+// Inputs that depend on the branch taken are checked later, by checkBranchNeeds.
 func (d *env) checkInput(e *journal.Entry, trans *procedure.Transition) error {
 	needs := needsOfCommand(d.m, d.c, d.cmd, trans, currentNeeds(d.m, d.c, trans, trans.Needs))
 
-	// WaiveNeeds, which forms use, also lets through input that the move does not list.
 	accepts := func(name string) bool {
 		return d.waive&WaiveNeeds != 0 || procedure.HasNeed(needs, name) || acceptsInputOrExtra(d.m, d.c, trans, name)
 	}
@@ -32,8 +33,11 @@ func (d *env) checkInput(e *journal.Entry, trans *procedure.Transition) error {
 	)
 }
 
-// checkAccepted refuses the fields, documents, reason and lacks of the command for which accepts is false. why words
-// that for a title. Names that the procedure does not know are left to copyInput, which can suggest another.
+// checkAccepted returns a refusal that lists the command's unwanted inputs, or nil if there are none. The accepts
+// function says whether a name is wanted, and the why function builds the message from an input's title.
+//
+// Names that the procedure does not declare are skipped, because copyInput reports them and can suggest the correct
+// name.
 func (d *env) checkAccepted(accepts func(name string) bool, why func(title i18n.Text) i18n.Text) (refused error) {
 	check := func(key, name string) {
 		isBuiltIn := name == procedure.NeedReason || name == procedure.NeedLacks
@@ -49,13 +53,15 @@ func (d *env) checkAccepted(accepts func(name string) bool, why func(title i18n.
 	for i := range d.cmd.Documents {
 		check(d.cmd.Documents[i].Name, d.cmd.Documents[i].Name)
 	}
-	// Mending a faulty input would be in vain if it has to be left out.
+	// Check the inputs that the caller found invalid too, because there is no point in fixing one that must be left
+	// out.
 	for _, fieldErr := range d.cmd.FieldErrors {
 		check(fieldErr.Key, fieldErr.Key)
 	}
 
-	// Lacks includes the extra documents, which the caller gives under a key of their own. So the key "lacks" was given
-	// only if Lacks has other names too.
+	// Lacks names all the documents to request from the applicant. The caller gives declared documents under the key
+	// NeedLacks, and those described in free text (ExtraDocuments) under the key ItemsName. Lacks holds both kinds, so
+	// the first key was used only if Lacks is longer than ExtraDocuments.
 	if len(d.cmd.Lacks) > len(d.cmd.ExtraDocuments) {
 		check(procedure.NeedLacks, procedure.NeedLacks)
 	}
@@ -65,13 +71,14 @@ func (d *env) checkAccepted(accepts func(name string) bool, why func(title i18n.
 	return refused
 }
 
-// refuseNotNeeded refuses input that the command should not have carried.
+// refuseNotNeeded returns a refusal which says that the command does not accept the named input.
 func (d *env) refuseNotNeeded(name string) error {
 	return d.refuseUnwanted(textNotNeeded(d.titleOf(name)), name)
 }
 
-// refuseUnknown refuses a name that the procedure does not declare. hinted says so and suggests declared names. Those
-// include the office's own, so an applicant is suggested only a key of their form.
+// refuseUnknown returns a refusal for an input name that the procedure does not declare. The first argument is the
+// message for officers, which suggests a similar declared name. That could reveal a name that is only for the office,
+// so an applicant gets a suggestion from their own form instead.
 func (d *env) refuseUnknown(hinted i18n.Text, name string) error {
 	if d.cmd.Actor == journal.Applicant {
 		return d.refuseUnwanted(withNearest(textNotNeeded(i18n.Verbatim(name)), name, d.applicantsKeys()), name)
@@ -79,7 +86,8 @@ func (d *env) refuseUnknown(hinted i18n.Text, name string) error {
 	return d.refuseUnwanted(hinted, name)
 }
 
-// applicantsKeys returns the keys that an applicant may give to the opening, or to the move that the command names.
+// applicantsKeys returns the names of the inputs that an applicant may give with the command's transition, or with the
+// opening if the case has not been opened. It returns nil if there is no such transition.
 func (d *env) applicantsKeys() (keys []string) {
 	trans := d.m.Open
 	if d.c.Started() {
@@ -98,8 +106,9 @@ func (d *env) applicantsKeys() (keys []string) {
 	return keys
 }
 
-// copyInput parses the command's values and copies them, its documents and its Lacks into the draft. It refuses all
-// that cannot be copied, and those in which the caller has found a fault.
+// copyInput parses the command's input and copies it into the entry e: the values, the reason, the documents handed in,
+// and the documents requested from the applicant. It returns one refusal that lists the invalid inputs, including those
+// in d.cmd.FieldErrors.
 func (d *env) copyInput(e *journal.Entry) error {
 	refused := d.checkFieldErrors()
 	for i := range d.cmd.Inputs {
@@ -111,16 +120,17 @@ func (d *env) copyInput(e *journal.Entry) error {
 		refused = joinRefusals(refused, d.copyDocument(e, doc))
 	}
 
-	// The new extra documents come first, because Lacks names them.
+	// Copy the documents requested in free text first, because copyLacks checks names against them.
 	refused = joinRefusals(refused, d.copyExtraDocuments(e))
 	return joinRefusals(refused, d.copyLacks(e))
 }
 
-// copyValue parses one input, which is the reason or the value of a field, and adds it to the draft.
+// copyValue parses and validates one input, which is the command's reason or the value of a field, and stores it in the
+// draft entry. It returns a refusal if the input is unknown, repeated or invalid, or if the actor may not give it.
 func (d *env) copyValue(draft *journal.Entry, in *journal.Input) error {
 	if in.Name == procedure.NeedReason {
-		// An entry has one Reason and holds only its commitment, so neither a second reason nor one without a
-		// commitment can be stored. Both are refused as input that the entry has no place for.
+		// An entry stores one reason, and only as a salted hash (Commitment). So refuse a second reason, or a reason
+		// without a hash.
 		isRepeated := !draft.Reason.IsZero()
 		if isRepeated || in.Commitment.IsZero() {
 			return d.refuseNotNeeded(in.Name)
@@ -139,12 +149,11 @@ func (d *env) copyValue(draft *journal.Entry, in *journal.Input) error {
 	case journal.FindFieldValue(draft.Data, in.Name) != nil:
 		return d.refuse(casefile.CodeNeeds, textGivenTwice(field.Title), in.Name)
 	case d.waive&WaiveNeeds == 0 && !d.mayFill(in.Name):
-		// Some fields are not the actor's to fill, as the fee that is due is not the applicant's. WaiveNeeds, as used
-		// for a form, skips this check.
+		// Some fields are reserved for other actors. For example, an applicant may not set the fee that is due.
 		return d.refuseNotNeeded(in.Name)
 	}
 
-	// What the caller has found wrong with the text says more than that it has the wrong type.
+	// Report the caller's error first, because it is more specific than a type error.
 	if !in.FieldError.IsZero() {
 		return d.refuse(casefile.CodeNeeds, textFieldError(field.Title, in.FieldError), in.Name)
 	}
@@ -164,17 +173,19 @@ func (d *env) copyValue(draft *journal.Entry, in *journal.Input) error {
 	return nil
 }
 
-// brokenLimit says which limit of its field a well-typed input breaks, or returns the zero Text.
+// brokenLimit returns why an input violates a constraint of field, such as its maximum value or length, or the zero
+// Text if it does not. The input must already have the right type.
 func (d *env) brokenLimit(field *procedure.Field, in *journal.Input) i18n.Text {
-	// A replay lacks the text of a personal value. What a parent passes on was accepted there, and a refusal would
-	// leave it waiting for a child that nobody can open.
+	// When an audit replays a command, a personal value has no text to check. A value from a parent case was already
+	// accepted there, and refusing it would leave the parent waiting for a child that nobody can open.
 	if in.Text == "" || d.cmd.Actor == journal.Parent {
 		return i18n.Text{}
 	}
 	return field.CheckLimits(in.Text)
 }
 
-// copyDocument adds to the draft a document that the command hands in.
+// copyDocument adds doc, a document handed in with the command, to the entry e. It refuses a document that is unknown,
+// is given twice, or has no Commitment (the salted hash that the journal stores).
 func (d *env) copyDocument(e *journal.Entry, doc journal.Document) error {
 	switch {
 	case !d.isKnownDocument(doc.Name):
@@ -190,7 +201,9 @@ func (d *env) copyDocument(e *journal.Entry, doc journal.Document) error {
 	return nil
 }
 
-// markUnchanged sets Entry.Unchanged to those of the draft's documents that have one of the names.
+// markUnchanged records in e.Unchanged which of e's documents were handed in again with files that the case already
+// had. Such documents do not count as new work. The caller supplies their names. Release 0.4.0 did not record this, so
+// nothing is set when an audit replays an entry from that release.
 func (d *env) markUnchanged(e *journal.Entry, names []string) {
 	if d.isEdition4() {
 		return
@@ -204,7 +217,8 @@ func (d *env) markUnchanged(e *journal.Entry, names []string) {
 	}
 }
 
-// copyLacks adds to the draft the names of the documents that the command requests, sorted and each once.
+// copyLacks copies into e.Lacks the names of the documents that the command requests from the applicant, sorted and
+// without duplicates. It refuses an unknown name.
 func (d *env) copyLacks(e *journal.Entry) error {
 	for _, name := range d.cmd.Lacks {
 		if !d.isKnownDocument(name) && journal.FindDocument(e.ExtraDocuments, name) == nil {
@@ -218,12 +232,14 @@ func (d *env) copyLacks(e *journal.Entry) error {
 	return nil
 }
 
-// isKnownDocument reports whether the procedure declares a document, or an earlier request added it to the case.
+// isKnownDocument reports whether name is a document that the procedure declares, or one that an officer has requested
+// in free text for this case.
 func (d *env) isKnownDocument(name string) bool {
 	return d.m.Document(name) != nil || d.c.HasExtraDocument(name)
 }
 
-// mayFill reports whether the actor may give the input with a name. Only a field can be closed to them.
+// mayFill reports whether the command's actor may give the named input. A data field can be reserved for the office or
+// for a parent case. Any other input, such as a document, is open to every actor.
 func (d *env) mayFill(name string) bool {
 	field := d.m.Field(name)
 	if field == nil {
@@ -239,14 +255,17 @@ func (d *env) mayFill(name string) bool {
 	return field.MayFill(procedure.ByOffice)
 }
 
-// isAnsweredForApplicant reports whether the actor is the applicant, and name is the field that markOnline sets.
+// isAnsweredForApplicant reports whether the engine fills in the named field for the actor, who therefore need not give
+// it. That is so only for an applicant and the boolean field "online", which records that the application was filed
+// online; see markOnline.
 func (d *env) isAnsweredForApplicant(name string) bool {
 	field := d.m.Field(name)
 	return d.cmd.Actor == journal.Applicant && field != nil && field.IsOnline()
 }
 
-// markOnline sets the boolean [procedure.Online], if there is one, in the draft of an opening that the applicant makes
-// themselves. A personal field would need a commitment, which a decision cannot make.
+// markOnline records in draft that the application was filed online, if the applicant is opening the case themselves.
+// It does so by setting the boolean field [procedure.Online], if the procedure declares it. The field is left unset if
+// it is declared as personal data, because that would need a salted hash, which a decision cannot create.
 func (d *env) markOnline(draft *journal.Entry) {
 	if d.c.Started() || !d.isAnsweredForApplicant(procedure.Online) {
 		return
@@ -258,7 +277,8 @@ func (d *env) markOnline(draft *journal.Entry) {
 	}
 }
 
-// checkRequired refuses the command if it lacks a need that is not optional.
+// checkRequired returns a refusal that lists the required inputs in needs that the command lacks, or nil if it has them
+// all. WaiveNeeds skips the check.
 func (d *env) checkRequired(needs []procedure.Need) error {
 	if d.waive&WaiveNeeds != 0 {
 		return nil
@@ -277,7 +297,7 @@ func (d *env) checkRequired(needs []procedure.Need) error {
 	return nil
 }
 
-// hasInput reports whether the command carries anything under the name, even something faulty.
+// hasInput reports whether the command has an input with the given name, even an invalid one.
 func (d *env) hasInput(name string) bool {
 	if casefile.HasKey(d.cmd.FieldErrors, name) {
 		return true
@@ -289,8 +309,9 @@ func (d *env) hasInput(name string) bool {
 		journal.FindDocument(d.cmd.Documents, name) != nil
 }
 
-// checkBranchNeeds checks that the command carries what the chosen branch needs, and
-// nothing that only another branch lists.
+// checkBranchNeeds validates the command's input once the transition's branch, way.branch, has been chosen. It refuses
+// the command if an input that this branch requires is missing, or if the command has an input that only another branch
+// accepts.
 func (d *env) checkBranchNeeds(way route) error {
 	if d.waive&WaiveNeeds != 0 {
 		return nil
@@ -311,16 +332,17 @@ func (d *env) checkBranchNeeds(way route) error {
 	return refused
 }
 
-// needsFutureDates reports whether the dates given with the move must be in the future.
+// needsFutureDates reports whether past dates are refused in the input of trans. That is so if trans suspends the case,
+// because a date may say when the case resumes, or if trans can issue an apology for a delay, which promises the
+// applicant a new date.
 func needsFutureDates(trans *procedure.Transition) bool {
 	return trans.Suspends != nil || trans.MayIssue(procedure.Apology)
 }
 
-// checkFutureDates checks that the draft's dates and instants are not in the past, if the move demands that. A date
-// lasts until its 24:00. A personal value is not checked, because the draft has only its commitment.
+// checkFutureDates refuses past dates and times among the values in e, if the transition suspends the case or promises
+// the applicant a new date; see needsFutureDates. Today's date is allowed, but a time must be later than e.At. Personal
+// values are not checked, because e has only their hashes.
 func (d *env) checkFutureDates(e *journal.Entry, trans *procedure.Transition) (refused error) {
-	// The date of an apology is the new one promised to the applicant, and that of a suspension may say when the case
-	// resumes, so neither may be in the past. Other moves may record dates that have passed.
 	if !needsFutureDates(trans) {
 		return nil
 	}
@@ -343,10 +365,12 @@ func (d *env) checkFutureDates(e *journal.Entry, trans *procedure.Transition) (r
 	return refused
 }
 
-// checkAmount refuses an amount that an extension does not allow.
+// checkAmount returns a refusal unless amount, the time by which the command extends a timer, is within what the
+// procedure declares in extension. For example, if the procedure allows 5 working days, then 3 working days is
+// accepted, but 6 working days and 3 calendar days are refused.
 func (d *env) checkAmount(amount calendar.Limit, extension *procedure.Extension) error {
-	// The amount is compared with the declared one by its N, so it must count in the same kind of unit. It may have no
-	// cut-off, because the extended limit keeps its own.
+	// The amounts are compared by N, so they must have the same kind of unit. The amount may not have a cut-off time,
+	// because the extended limit keeps its own.
 	allowed := extension.Limit
 	isWellFormed := amount.Check() == nil && amount.CutOff == 0
 	if isWellFormed && amount.Unit.Kind() == allowed.Unit.Kind() && amount.N <= allowed.N {
@@ -357,14 +381,15 @@ func (d *env) checkAmount(amount calendar.Limit, extension *procedure.Extension)
 	return blame(withArg(refusal, "limit", allowed.String()), casefile.ExtendPrefix+extension.Timer, casefile.Invalid)
 }
 
-// checkAmounts checks the command's extensions. Each must name a timer that the move extends and, unless it gives a
-// date, be of the declared kind and not exceed the declared amount. All extended timers must be active.
+// checkAmounts validates d.cmd.Amounts, the amounts by which the command extends timers. Each must name a timer that
+// trans extends, and must not exceed the amount that trans declares. An extension that is given as a date is checked
+// later, by amountUntil. Every timer that trans extends must be active.
 func (d *env) checkAmounts(trans *procedure.Transition) (refused error) {
 	for _, amount := range d.cmd.Amounts {
 		switch extension := trans.Extension(amount.Timer); {
 		case extension == nil:
 			refused = joinRefusals(refused, d.refuseAmount(textBadAmount(d.titleOf(amount.Timer), nil), amount.Timer))
-		case amount.Until == 0: // amountUntil checks a date
+		case amount.Until == 0:
 			refused = joinRefusals(refused, d.checkAmount(amount.Limit, extension))
 		}
 	}
@@ -372,8 +397,8 @@ func (d *env) checkAmounts(trans *procedure.Transition) (refused error) {
 		return refused
 	}
 
-	// The move extends a timer even if the command gives no amount for it. A timer that has not started, and so has no
-	// timer, or one that has stopped, has no running limit to extend.
+	// The transition extends its timers even if the command gives no amounts, so check them all. A timer that has not
+	// started or has stopped cannot be extended.
 	for i := range trans.Extends {
 		timer := trans.Extends[i].Timer
 		if t := d.c.Timer(timer); t == nil || !t.Active {
@@ -383,8 +408,9 @@ func (d *env) checkAmounts(trans *procedure.Transition) (refused error) {
 	return nil
 }
 
-// checkExtensionDates refuses the dates until which the move cannot extend its timers. Taking the move finds them too,
-// so this is only needed for a command that is refused before that.
+// checkExtensionDates validates the timer extensions that the command gives as a new due date rather than as an amount.
+// It is called only for a command that is already being refused, so that the refusal lists the bad dates too. For any
+// other command, the dates are checked when the timers are extended.
 func (d *decider) checkExtensionDates(trans *procedure.Transition) (refused error) {
 	for _, amount := range d.cmd.Amounts {
 		extension := trans.Extension(amount.Timer)
@@ -399,20 +425,21 @@ func (d *decider) checkExtensionDates(trans *procedure.Transition) (refused erro
 	return refused
 }
 
-// maxTextBytes bounds the text of a value. It leaves room for the longest string, whatever its characters.
+// maxTextBytes is the maximum size of a value's text. It fits the longest allowed string in any UTF-8 characters.
 const maxTextBytes = procedure.MaxLength * utf8.UTFMax
 
 // personalNumberDigits is the length of a personal identification number (Luật Căn cước 2023, art. 12).
 const personalNumberDigits = 12
 
-// parseInput converts an input to its field's type. A personal value becomes its commitment.
+// parseInput converts an input to a value of field f, and reports whether the input is valid. If f is personal data,
+// the result holds only the input's Commitment (a salted hash), so that the value itself stays out of the journal.
 func parseInput(f *procedure.Field, in *journal.Input) (journal.FieldValue, bool) {
 	if !f.Personal {
 		value, ok := parseValue(f, in.Text)
 		return journal.FieldValue{Name: f.Name, Value: value}, ok
 	}
 
-	// The text is not in the journal, so an auditor repeats the decision without it.
+	// The text is empty when an audit replays the command, because it is not in the journal.
 	fieldValue := journal.FieldValue{Name: f.Name, Commitment: in.Commitment}
 	if in.Text != "" {
 		if _, ok := parseValue(f, in.Text); !ok {
@@ -422,17 +449,17 @@ func parseInput(f *procedure.Field, in *journal.Input) (journal.FieldValue, bool
 	return fieldValue, !fieldValue.Commitment.IsZero()
 }
 
-// isFeePaid reports whether a field is the standard one for what was paid. Unlike other amounts, that cannot be
-// negative. A procedure that declares the name with another type means something else by it.
+// isFeePaid reports whether field is the standard field for the fee that the applicant has paid, which cannot be
+// negative. A field with the same name but a type other than Money is an ordinary field.
 func isFeePaid(field *procedure.Field) bool {
 	return field.Name == procedure.FeePaid && field.Type == procedure.Money
 }
 
-// parseValue parses text as a value of the field's type.
+// parseValue parses text as a value of field's type, and reports whether the text is valid.
 func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 	value := procedure.Value{Type: field.Type}
-	// No type has an empty value; a field without a value is left out of the command. Text that is not valid UTF-8
-	// could not be read back from the journal.
+	// No type has an empty value: a field without a value is left out of the command. Invalid UTF-8 could not be read
+	// back from the journal.
 	if text == "" || len(text) > maxTextBytes || !utf8.ValidString(text) {
 		return procedure.Value{}, false
 	}
@@ -445,8 +472,8 @@ func parseValue(field *procedure.Field, text string) (procedure.Value, bool) {
 			return procedure.Value{}, false
 		}
 		value.Int = n
-		// "+1" and "01" are refused only for strictness. Their value is clear, and a replay does not need the check:
-		// as for a decimal or an instant, it parses the normalised text that Datum.Input gives.
+		// Accept only the canonical form of a number, so refuse "+1" and "01". An audit's replay does not depend on
+		// this check, because it parses the normalised text from FieldValue.Input.
 		isCanonical := strconv.FormatInt(n, 10) == text
 		isNegativeFee := n < 0 && isFeePaid(field)
 		ok = isCanonical && !isNegativeFee

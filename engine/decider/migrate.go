@@ -13,42 +13,46 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file moves a case to another version of its procedure.
+// This file migrates a case to another version of its procedure.
 //
-// A case keeps the version that it was opened under, unless an administrator moves it off a faulty one
-// with [Command.Migration]. Due timers fire under the old version, and the migration adds one entry.
+// A case keeps the version under which it was opened, unless an administrator migrates it with [Command.Migration], for
+// example because that version is faulty. Due timers fire under the old version, and the migration then adds one entry.
 //
-//   - The new version must be in force in the district. The entry changes no step, holder, value or
-//     count, and makes the last move final.
-//   - No step is skipped. The case's state must exist in the new version with the same owner, and be
-//     reachable there through steps that the case has been in. A [journal.StateMap] gives states new names, and
-//     may waive steps that are still ahead. The entry records the map and the steps that were waived.
-//   - Lateness is neither hidden nor created. Every timer must start, pause and stop as before. A
-//     running limit is counted again from its start, and the first due date is kept. A limit that has
-//     run out does not change. If a new due date has passed, or an automatic move would follow, the
-//     case is not migrated. A step that has a share of the total is fitted into the new total.
-//   - Nor is a case migrated while it is suspended or awaits a correction, or if its values do not fit the new version.
-//   - Its open requests finish under their own version. The new one must declare each of them, with every move by
-//     which it can answer.
+//   - The new version must be in force in the district. The entry changes no step, assignee, value or count. After it,
+//     the last transition can no longer be taken back.
+//   - No step is skipped. The case's state must exist in the new version with the same owner, and be reachable there
+//     through steps that the case has been in. A [journal.StateMap] can rename states, and can waive steps that are
+//     still ahead, which lets the case do without them. The entry records the map and the waived steps.
+//   - Lateness is neither hidden nor created. Every timer must start, pause and stop as before. A running timer is
+//     recalculated from its start, and keeps its original due date. An expired timer does not change. A step whose
+//     limit is a share of the case's total time is fitted into the new total.
+//   - The migration is refused if a new due date has already passed, or if an automatic transition would follow at
+//     once.
+//   - It is also refused while the case is suspended or has a pending correction, or if the case's values do not fit
+//     the new version.
+//   - Open child cases finish under their own version. The new version must declare each of them, with every transition
+//     by which it can answer.
 //
-// The time of receipt chooses the version. So the decision that carries out or declines an earlier
-// receipt also migrates the case, if [Command.Versions] says so. That version need not be in force any
-// more, the first due dates are recomputed, and the case may become overdue.
+// The version that applies to a case depends on when the application was received. So correcting the time of receipt,
+// or declining such a correction, can also migrate the case; see [Command.Versions]. That version need not be in force
+// any more, the original due dates are recalculated, and the case may become overdue.
 
-// MigrationInput is the part of a command that pins an open case to another version of its
-// procedure. The command has no event and no actor, and needs a reason.
+// MigrationInput is the part of a [Command] that migrates an open case to another version of its procedure. Such a
+// command has no Event and no Actor, and its only input must be a reason.
 type MigrationInput struct {
-	// From is the version that the case must be on.
+	// From is the version that the case must currently have.
 	From int
-	// To must be the version in force in the case's district.
+	// To is the new version. It must be the version in force in the case's district.
 	To *procedure.Machine
-	// By is an administrator's id, "district:id" for one of another district, or "" for the operator.
+	// By is the ID of the administrator who migrates the case. It is "district:id" for an administrator from another
+	// district, and "" for the server's operator.
 	By string
-	// States must pass [CheckStateMap].
+	// States maps the old version's state names to the new version's, and may be empty. It must pass [CheckStateMap].
 	States journal.StateMap
 }
 
-// Target returns the version to which a Migrated entry of the command pins the case.
+// Target returns the procedure version that the case has after e, a Migrated entry that resulted from cmd. The version
+// comes from cmd.Migration or, if a corrected time of receipt caused the migration, from cmd.Versions.
 func (cmd *Command) Target(e *journal.Entry) *procedure.Machine {
 	if cmd.Migration != nil {
 		return cmd.Migration.To
@@ -59,7 +63,8 @@ func (cmd *Command) Target(e *journal.Entry) *procedure.Machine {
 	return cmd.Versions.IfDeclined
 }
 
-// migrate decides a migration. If it succeeds, the decider works under the new version from then on.
+// migrate moves the case to the procedure version in d.cmd.Migration by emitting a Migrated entry, or refuses if the
+// case does not fit that version. After a successful migration, d.m is the new version.
 func (d *decider) migrate(now time.Time) error {
 	d.setView(now)
 	req := d.cmd.Migration
@@ -67,8 +72,8 @@ func (d *decider) migrate(now time.Time) error {
 		return err
 	}
 
-	// The obstacles and the timers are worked out on copies of the case and the old version that have the new names of
-	// the states.
+	// Work on copies of the case and the old version whose states have their new names, so that the two versions can be
+	// compared by name.
 	renamed := d.fork()
 	renamed.m = d.m.WithStatesRenamed(req.States.Rename)
 	renamed.c.RenameStates(req.States)
@@ -100,8 +105,8 @@ func (d *decider) migrate(now time.Time) error {
 	return d.emit(e)
 }
 
-// checkMigrationInput refuses a request that is stale, unauthorised or malformed. Whether the case fits the new
-// version is checked afterwards; see [env.obstacle].
+// checkMigrationInput refuses a request to migrate the case to another procedure version if the request is stale,
+// unauthorised or malformed. [env.obstacle] checks afterwards whether the case fits the new version.
 func (d *env) checkMigrationInput(req *MigrationInput) error {
 	switch {
 	case !d.c.Started() || d.c.Ended():
@@ -122,7 +127,8 @@ func (d *env) checkMigrationInput(req *MigrationInput) error {
 	return nil
 }
 
-// migrationReason returns the reason of a migration. It is zero unless the reason is the command's only input.
+// migrationReason returns the salted hash of the reason that was given for a migration. It returns zero unless the
+// reason is the only element of d.cmd.Inputs.
 func (d *env) migrationReason() journal.Commitment {
 	if len(d.cmd.Inputs) != 1 || d.cmd.Inputs[0].Name != procedure.NeedReason {
 		return journal.Commitment{}
@@ -130,13 +136,16 @@ func (d *env) migrationReason() journal.Commitment {
 	return d.cmd.Inputs[0].Commitment
 }
 
-// administers reports whether the register lets a person migrate cases. by is as in MigrationInput.
+// administers reports whether a person may migrate the district's cases to another procedure version, which requires
+// the administrator role. The argument is an officer's ID, or "district:id" for an officer of another district. An
+// empty string means the server's operator, who is always allowed.
 func (d *env) administers(by string) bool {
 	if isOperator := by == ""; isOperator {
 		return true
 	}
 
-	// The register does not know the officers of other districts, only whether the role is delegated to one.
+	// This district's configuration does not list the officers of other districts, so check only that the administrator
+	// role is delegated to another district.
 	isOfOtherDistrict := func(id string) bool { return strings.Contains(id, ":") }
 	if isOfOtherDistrict(by) {
 		return slices.ContainsFunc(d.view.BoundUnits("", organisation.Administrator), isOfOtherDistrict)
@@ -147,8 +156,11 @@ func (d *env) administers(by string) bool {
 	})
 }
 
-// migrateTimers completes the draft with the new version and its effect on every timer. d.m must already be the
-// new version, and from is the old one.
+// migrateTimers fills in the Migrated entry e, which moves the case to another procedure version. It sets e.Migration,
+// and adds a change for each of the case's timers with its new limit and due date.
+//
+// d.m must already be the new version. The last two arguments are the old version and the ID of the person who migrates
+// the case.
 func (d *decider) migrateTimers(e *journal.Entry, from *procedure.Machine, by string) error {
 	e.Migration = &journal.Migration{
 		From:      from.Version,
@@ -158,7 +170,7 @@ func (d *decider) migrateTimers(e *journal.Entry, from *procedure.Machine, by st
 		Tightened: d.tightenedLimits(),
 		By:        by,
 	}
-	d.draftLimits = &e.Migration.Tightened // the new targets are computed before the case has these limits
+	d.draftLimits = &e.Migration.Tightened // migrateTarget needs these limits before e is applied
 	d.setFacts(nil, "", e.At)
 
 	was := env{m: from, c: d.c}
@@ -172,7 +184,8 @@ func (d *decider) migrateTimers(e *journal.Entry, from *procedure.Machine, by st
 		}
 		e.TimerChanges = append(e.TimerChanges, change)
 
-		// A timer that has stopped gives no more warnings, so it has none to give afresh.
+		// If the warnings of an active timer have changed, they are given afresh. A stopped timer gives no more
+		// warnings.
 		if timer.Active && !slices.Equal(was.warnings(timer.Name), d.warnings(timer.Name)) {
 			e.Migration.NewWarnings = append(e.Migration.NewWarnings, timer.Name)
 		}
@@ -180,7 +193,8 @@ func (d *decider) migrateTimers(e *journal.Entry, from *procedure.Machine, by st
 	return nil
 }
 
-// warnings returns the declared warnings of the current visit or of a timer.
+// warnings returns the warnings that the procedure declares for the named timer. For sla.StepTimer, these are the
+// warnings of the current state.
 func (d *env) warnings(name string) []sla.Warning {
 	if name == sla.StepTimer {
 		return d.m.State(d.c.State).WarnAt
@@ -188,15 +202,21 @@ func (d *env) warnings(name string) []sla.Warning {
 	return d.m.Timer(name).WarnAt
 }
 
-// migrateLimit counts the new limit of a timer from the same start, with the same pauses and
-// extensions. was has the case under the old version.
+// migrateLimit returns how a timer changes when the case migrates to another procedure version. The receiver has the
+// new version, and the last argument has the old version.
+//
+// The new limit is counted from the same start, with the same pauses and extensions. For example, if a limit of 10 days
+// was extended to 13 and the new version allows 15, the timer gets 18 days.
+//
+// A stopped or expired timer keeps its limit, so that the migration cannot change whether it was late. An applicant
+// also keeps the time that they were given, even if the new limit is shorter.
 func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 	budget := d.budget(timer.Name)
 	kept := sla.Change{
 		Timer:      timer.Name,
 		Kind:       sla.Migrate,
 		Limit:      timer.Limit,
-		LimitIndex: max(0, min(timer.LimitIndex, len(budget.Limits)-1)), // the new list may be shorter
+		LimitIndex: max(0, min(timer.LimitIndex, len(budget.Limits)-1)), // the new version may declare fewer limits
 		BaseLimit:  was.baseLimit(timer),
 		FirstLimit: was.firstLimit(timer),
 		OldDue:     timer.Due,
@@ -205,7 +225,7 @@ func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 		Target:     timer.Target,
 	}
 
-	// A timer that has stopped or run out keeps its limit, so that a migration cannot change whether it was late.
+	// A migration must not change whether a stopped or expired timer was late.
 	if !timer.Active || timer.Expired {
 		return kept, nil
 	}
@@ -219,12 +239,13 @@ func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 	change.LimitIndex = index
 	change.BaseLimit = newBase
 	oldBase := kept.BaseLimit
-	if newBase == oldBase { // the new version gives this case the same limit, so the due date stays
+	if newBase == oldBase {
 		return change, nil
 	}
 
-	// The new limit must be an amount, and not a date or mere words, to be counted from the start. An old limit that
-	// lasts until a date has no amount from which to tell its extensions. These carry over only in their own unit.
+	// The timer's extensions are the difference between its limit and oldBase, the old limit without extensions. That
+	// difference is unknown if the old limit ends on the date in a field (Until). It can be added to the new limit only
+	// if both have the same unit. The new limit must be a duration in any case.
 	isCountable := newBase.Unit != 0 && oldBase.Until == ""
 	isExtended := timer.Limit != oldBase
 	if !isCountable || (isExtended && newBase.Unit != oldBase.Unit) {
@@ -233,7 +254,7 @@ func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 	change.Limit = newBase
 	change.Limit.N += timer.Limit.N - oldBase.N
 
-	// The limits are compared without pauses, because an open pause could leave both without a due date.
+	// Compare the limits without pauses, because a pause in progress could leave both without a due date.
 	oldDue, err := d.counter().LimitDue(timer.Limit, timer.Started, nil)
 	if err != nil {
 		return sla.Change{}, err
@@ -256,11 +277,15 @@ func (d *decider) migrateLimit(timer *sla.Timer, was *env) (sla.Change, error) {
 	return change, nil
 }
 
-// migratedBaseLimit returns the limit that the new version chooses for a timer, without extensions, and its index.
-// A share of the total becomes working minutes. Earlier visits are taken off it.
+// migratedBaseLimit returns the time limit, without extensions, that timer t gets when the case migrates to another
+// procedure version. It also returns the limit's index among those declared for the timer. The receiver has the new
+// version, and the last argument has the old version.
+//
+// A limit that is a share of the case's total time is converted to working minutes. Time used in earlier visits to the
+// same step is deducted.
 func (d *decider) migratedBaseLimit(t *sla.Timer, was *env) (int, sla.Limit, error) {
-	// The guards of an unchanged allowance are not evaluated again, because the case may have changed since the timer
-	// started, and they could choose another limit for that reason alone.
+	// If both versions declare the same limits, do not evaluate their guards again. The case may have changed since the
+	// timer started, and the guards could select another limit for that reason alone.
 	budget := d.budget(t.Name)
 	if budget.Equal(*was.budget(t.Name)) {
 		index := max(0, min(t.LimitIndex, len(budget.Limits)-1))
@@ -286,8 +311,9 @@ func (d *decider) migratedBaseLimit(t *sla.Timer, was *env) (int, sla.Limit, err
 	return index, d.counter().LeftOf(limit, t.Balance), nil
 }
 
-// refitShare returns the limit, without extensions, of a step that has the same share of the total in both versions.
-// It changes only if the total does.
+// refitShare returns the current step's time limit, without extensions, after a migration to another procedure version.
+// It is used when both versions give the step the same share of the case's total time limit, so the limit changes only
+// if the total does. The receiver has the new version, and the last argument has the old version.
 func (d *decider) refitShare(step *sla.Timer, share sla.Limit, was *env) (sla.Limit, error) {
 	total, err := d.migratedTotal(was)
 	if err != nil {
@@ -301,14 +327,17 @@ func (d *decider) refitShare(step *sla.Timer, share sla.Limit, was *env) (sla.Li
 	return d.shareOfNewTotal(share, limit, oldTotal, &total), nil
 }
 
-// recalculateMigrated returns the dates of a timer under the limits that a migration gives it.
+// recalculateMigrated returns the due date and target date that timer t would have after change, which migrates it to
+// another procedure version. t is not modified.
 func (d *decider) recalculateMigrated(t *sla.Timer, change *sla.Change) (sla.Dates, error) {
 	migrated := *t
 	migrated.Apply(change, time.Time{})
 	return d.recalculate(&migrated, d.c.State)
 }
 
-// migratedTotal returns the total of the new version as the migration leaves it, or zero if it has not started.
+// migratedTotal returns a copy of the timer for the case's total time limit, as it will be after a migration. The copy
+// has its new limit and due date, or is the zero Timer if the timer has not started. The receiver has the new procedure
+// version, and the argument has the old version.
 func (d *decider) migratedTotal(was *env) (sla.Timer, error) {
 	timer := d.c.DeclaredTimer(d.m.TotalName())
 	if timer == nil {
@@ -325,8 +354,12 @@ func (d *decider) migratedTotal(was *env) (sla.Timer, error) {
 	return total, nil
 }
 
-// migrateTarget counts the district's tighter limit for the new version. The old limit stays in force
-// if the timer has stopped, run out or missed it, or if the new target has passed.
+// migrateTarget sets change.Target for timer t when the entry e migrates the case to another procedure version. A
+// target is an earlier, internal due date, which comes from a time limit that the district has shortened for itself.
+//
+// A migration must neither hide nor create a missed target. The old target therefore stays if the timer has stopped,
+// expired or missed its target, or if the new target has already passed. The old shortened limit is then kept in
+// e.Migration.
 func (d *decider) migrateTarget(e *journal.Entry, t *sla.Timer, change *sla.Change) error {
 	if t.Active && !t.TargetMissed && !t.Expired {
 		dates, err := d.recalculateMigrated(t, change)
@@ -344,8 +377,14 @@ func (d *decider) migrateTarget(e *journal.Entry, t *sla.Timer, change *sla.Chan
 	return nil
 }
 
-// keepTightenedLimit replaces the district's new limit for a timer by the one that the case had, if any, so that a
-// later recount gives the old target. newIndex is the timer's LimitIndex after the migration.
+// keepTightenedLimit stops a migration from changing the target of timer t. A target is an earlier, internal due date,
+// which comes from a time limit that the district has shortened ("tightened") for itself.
+//
+// The list migration.Tightened holds the shortened limits for the new procedure version. This function replaces the
+// timer's item with the limit that the case had before, or removes the item if the case had none. Recalculating the
+// timer later then gives the old target.
+//
+// A timer can have several declared limits. The newIndex parameter says which of them applies after the migration.
 func (d *env) keepTightenedLimit(migration *journal.Migration, t *sla.Timer, newIndex int) {
 	name := t.Name
 	if name == sla.StepTimer {
@@ -362,9 +401,10 @@ func (d *env) keepTightenedLimit(migration *journal.Migration, t *sla.Timer, new
 	}
 }
 
-// checkNothingFollows refuses a migration after which, at once, a due date or target would pass, a wait would end, or
-// an automatic move would fall due. Otherwise an administrator could make an office late, or make a case lapse, merely
-// by moving it to a version with a shorter limit.
+// checkNothingFollows tries e, an entry that migrates the case to a new procedure version, on a copy of the case. It
+// refuses the migration if any of these would happen at once: a due date or the district's earlier target passes, a
+// wait ends, or an automatic transition falls due. Otherwise an administrator could make an office late, or make a case
+// lapse, merely by migrating it to a version with a shorter limit.
 func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error {
 	trial := d.fork()
 	trial.m = to
@@ -372,7 +412,7 @@ func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error
 		return err
 	}
 
-	// The new version's conditions may require an opinion, for which the case would go back to its wait.
+	// The new version may require another office's opinion, which would send the case back to wait for it.
 	if err := trial.followFacts(); err != nil {
 		return err
 	}
@@ -381,7 +421,7 @@ func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error
 	}
 
 	trial.setFacts(nil, "", e.At)
-	next, err := trial.nextAlarm(false) // a warning does no harm
+	next, err := trial.nextAlarm(false) // ignore warnings, which do no harm
 	if err != nil {
 		return err
 	}

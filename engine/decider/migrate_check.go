@@ -10,31 +10,32 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// obstacle returns the code and the text of why the case must stay on its version, or "". It does not count the due
-// dates that the new version would give.
+// obstacle returns why the case cannot migrate to a new procedure version, as a machine-readable code and a message.
+// The code is "" if there is no obstacle. The due dates under the new version are checked separately, by
+// checkNothingFollows.
 func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
-	// The roles that may open a confidential case decide who counts as its receiver, and so may exclude its readers;
-	// see mayExclude. Those roles must not change.
+	// The roles that may open a confidential case also determine who may bar officers from reading it (see mayExclude),
+	// so those roles must not change.
 	hasOtherOpeners := to.Confidential && !slices.Equal(to.Open.By, d.m.Open.By)
 	switch {
 	case to.Confidential != d.m.Confidential || hasOtherOpeners:
 		return "other_readers", textOtherReaders
 
-	// A suspension and a pending correction were begun under the old version's rules, and would have to be finished
-	// under the new ones. They are obstacles only until they are over.
+	// A suspension or a pending correction began under the old version's rules, so it must finish before the case
+	// migrates.
 	case d.c.Suspended():
 		return "suspended", textIsSuspended
 	case d.c.Pending != nil:
 		return "pending", textAwaitsHead
 
-	// The requested documents have arrived, and endWait has set the timers as in the state to which the old version's
-	// move leads. The case is halfway through that move, and must finish it first. The code is the one that
-	// checkNothingFollows gives for a wait that would end at once.
+	// The requested documents have arrived, and endWait has already set the timers for the old version's next state.
+	// The case must finish that transition first. Use the same code as checkNothingFollows does for a wait that would
+	// end at once.
 	case d.c.Supplied:
 		return "moves_at_once", textWaitIsOver
 	}
 
-	// Each of these returns why the case cannot migrate, or the zero text. The first obstacle is reported.
+	// Each check returns why the case cannot migrate, or the zero Text. The first obstacle is reported.
 	checks := []struct {
 		code string
 		find func(*procedure.Machine) i18n.Text
@@ -56,13 +57,15 @@ func (d *env) obstacle(to *procedure.Machine) (code string, why i18n.Text) {
 	return "", i18n.Text{}
 }
 
-// refuseMigration refuses to migrate the case because of an obstacle.
+// refuseMigration returns the refusal of a migration to another procedure version. obstacle is a machine-readable code
+// for the cause, and why is the message.
 func (d *env) refuseMigration(obstacle string, why i18n.Text) error {
 	return withArg(d.refuse(casefile.CodeNotMigrated, why), "obstacle", obstacle)
 }
 
-// stepObstacle requires the case's state to be the same step in both versions. That step cannot be waived,
-// so a case in a removed step must complete it.
+// stepObstacle returns why the case's current step prevents migration to a new procedure version, or the zero Text. The
+// step must exist in the new version with the same owner and the same kind of work or wait, and must not request
+// additional child cases. If the new version removes the step, the case must complete it first.
 func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	was := d.m.State(d.c.State)
 	is := to.State(d.c.State)
@@ -80,22 +83,27 @@ func (d *env) stepObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// opensMore reports whether a state opens a child case that its earlier form did not.
+// opensMore reports whether a state requests an additional child case in a new procedure version. The arguments are the
+// state's new and old declarations. If so, the case's visit to that state does not count under the new version, because
+// the case never made that request.
 func opensMore(is, was *procedure.State) bool {
 	return slices.ContainsFunc(is.Opens, func(c procedure.Child) bool {
 		return !slices.ContainsFunc(was.Opens, func(o procedure.Child) bool { return o.Name == c.Name })
 	})
 }
 
-// pastObstacle requires that the new version can reach the case's state through steps that the case has been in, with
-// the same owners and no new children, and by moves that it has made or that may have been renamed. So the case skips
-// no step that the new version requires before it.
+// pastObstacle returns why the case's history prevents migration to a new procedure version, or the zero Text. It
+// ensures that the case does not skip a step that the new version requires before the current state.
+//
+// The new version must have a path to the current state that uses only steps and transitions that the case has been
+// through. A transition with a new name is assumed to be an old one that was renamed, unless a separation-of-duties
+// rule (not_by) refers to it.
 func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 	wasMade := func(state *procedure.State, trans *procedure.Transition) bool {
 		was := d.m.State(state.Name)
 		wasEntered := casefile.CountOf(d.c.StateCounts, state.Name) > 0
-		// Having been in a step counts only if the new version asks for no other owner's work and no further request
-		// there. was can be nil even for a step that was entered, if an earlier migration has removed it.
+		// A completed step counts only if the new version gives it the same owner and no additional child cases. was
+		// can be nil even for a step that the case has been in, if an earlier migration removed the step.
 		if !wasEntered || was == nil || was.Owner != state.Owner || opensMore(state, was) {
 			return false
 		}
@@ -103,8 +111,8 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 			return true
 		}
 
-		// A move that the old step lacks is taken for a renamed one, unless it bars its maker from another move. The
-		// case knows that maker only under the old name.
+		// Treat a transition that the old step lacks as renamed, unless the person who made it is barred from another
+		// transition (not_by). That rule could not be enforced, because the case records the person under the old name.
 		hasNewName := was.Transition(trans.Event) == nil
 		return hasNewName && !to.Separates(trans.Event)
 	}
@@ -115,7 +123,9 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.T("before «%s», the new version requires a step that the case has not been through", d.m.State(d.c.State).Title)
 }
 
-// futureObstacle requires that the migration waives every step that the case would lose.
+// futureObstacle returns why the case's remaining steps prevent migration to a new procedure version, or the zero Text.
+// If the new version removes, bypasses or reassigns a step that is still ahead, the administrator must explicitly waive
+// that step in the migration's state map. The current step cannot be waived.
 func (d *env) futureObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.lostSteps(to) {
 		if was.Name == d.c.State || d.stateMap().Waived(was.Name) == "" {
@@ -125,8 +135,9 @@ func (d *env) futureObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// lostSteps returns the steps ahead of the case that the new version lacks or gives to another owner, and those
-// that it lets the case bypass although the old version did not.
+// lostSteps returns the remaining steps that the case would lose by migrating to a new procedure version. A step is
+// lost if the new version removes it, gives it to another role, or lets the case finish without it although the old
+// version did not.
 func (d *env) lostSteps(to *procedure.Machine) (lost []*procedure.State) {
 	for _, was := range d.statesAhead() {
 		if was.Final() {
@@ -143,14 +154,16 @@ func (d *env) lostSteps(to *procedure.Machine) (lost []*procedure.State) {
 	return lost
 }
 
-// statesAhead returns the states that the case can still reach under its present version, by any move.
+// statesAhead returns the current state, and the states that the case can reach from it in the procedure version d.m
+// without being sent back. Guards are ignored.
 func (d *env) statesAhead() []*procedure.State {
 	anyTransition := func(*procedure.State, *procedure.Transition) bool { return true }
 	return d.m.Ahead(d.c.State, anyTransition)
 }
 
-// canAvoid reports whether a case can get from a state to the outcome done without the owner of a step
-// making a move there.
+// canAvoid reports whether procedure m lets a case finish successfully without the given step being done by the role
+// that owns it. A migration uses canAvoid to detect a new version that makes a mandatory step optional. The search
+// starts at the named state, and ignores guards.
 func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 	isSomebodyElse := func(by string) bool { return by != procedure.ByAssignee && by != step.Owner }
 	needsNoOwner := func(s *procedure.State, trans *procedure.Transition) bool {
@@ -160,14 +173,18 @@ func canAvoid(m *procedure.Machine, from string, step *procedure.State) bool {
 	return slices.ContainsFunc(m.Ahead(from, needsNoOwner), isDone)
 }
 
-// transitionObstacle requires the moves that are ahead of the case to keep their conditions, and to bar
-// whom they barred. A move may gain a condition, and may bar more people.
+// transitionObstacle returns why the case's remaining transitions prevent migration to a new procedure version, or the
+// zero Text.
+//
+// Each transition that the new version keeps must keep its guards (conditions) and its separation of duties (not_by).
+// Stricter rules are allowed in two ways: a transition without a guard may gain one, and a transition may bar more
+// people.
 func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.statesAhead() {
 		for _, trans := range slices.Concat(transitionsOf(to, was.Name), d.relocatedTransitions(to, was)) {
 			former := d.formerTransitions(to, was, trans)
 			if len(former) == 0 {
-				continue // an entirely new move has nothing to keep
+				continue // a new transition has no old rules to keep
 			}
 
 			isKept := func(old *procedure.Transition) bool {
@@ -181,7 +198,9 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// keepsBars reports whether a move of the new version bars everybody whom the not_by of its earlier form barred.
+// keepsBars reports whether a transition keeps its separation of duties in a new procedure version. For example,
+// whoever drafted a decision may be barred from signing it. The last two arguments are the transition's old and new
+// declarations. The new declaration must bar everybody whom the old declaration barred.
 func (d *env) keepsBars(to *procedure.Machine, old, trans *procedure.Transition) bool {
 	for _, event := range old.NotBy {
 		if !d.stillBars(to, trans, event) {
@@ -191,8 +210,13 @@ func (d *env) keepsBars(to *procedure.Machine, old, trans *procedure.Transition)
 	return true
 }
 
-// relocatedTransitions returns the moves that the new version takes from a waived step and has in another step. Only
-// moves that had a not_by are returned, because waiving a step does not waive the separation of duties.
+// relocatedTransitions returns the transitions that a new procedure version has moved out of a waived step, if they had
+// a separation-of-duties rule (not_by). A waived step is one that the administrator lets the case skip, for example
+// because the new version removes it. Waiving a step does not waive such a rule, so the migration must still check
+// these transitions.
+//
+// The was parameter is the step in the old version. The result holds the transitions as the new version declares them,
+// and is nil if the step is not waived.
 func (d *env) relocatedTransitions(to *procedure.Machine, was *procedure.State) (transitions []*procedure.Transition) {
 	if d.stateMap().Waived(was.Name) == "" {
 		return nil
@@ -202,11 +226,11 @@ func (d *env) relocatedTransitions(to *procedure.Machine, was *procedure.State) 
 		oldState := d.m.State(state.Name)
 		for _, trans := range state.Transitions {
 			if oldState != nil && oldState.Transition(trans.Event) != nil {
-				continue // it was in that step already
+				continue // the old version had it in this step too
 			}
 
 			old := was.Transition(trans.Event)
-			// In a step that is new, the move may have a new name too, and is then recognised by its destination.
+			// In a new step, the transition may also have been renamed, so match it by its destination.
 			if old == nil && oldState == nil {
 				old = transitionLeadingTo(was, trans.Branches[0].To)
 			}
@@ -218,7 +242,8 @@ func (d *env) relocatedTransitions(to *procedure.Machine, was *procedure.State) 
 	return transitions
 }
 
-// transitionLeadingTo returns the first move of a state whose first branch has the given destination, or nil.
+// transitionLeadingTo returns the first transition of state that leads to destination, or nil. Only the first branch of
+// each transition is considered. A migration uses it to recognise a renamed transition by where it leads.
 func transitionLeadingTo(state *procedure.State, destination string) *procedure.Transition {
 	for _, trans := range state.Transitions {
 		if trans.Branches[0].To == destination {
@@ -228,7 +253,7 @@ func transitionLeadingTo(state *procedure.State, destination string) *procedure.
 	return nil
 }
 
-// transitionsOf returns the moves of a state, or nil if the version lacks it.
+// transitionsOf returns the transitions of the named state in m, or nil if m has no such state.
 func transitionsOf(m *procedure.Machine, state string) []*procedure.Transition {
 	if s := m.State(state); s != nil {
 		return s.Transitions
@@ -236,8 +261,13 @@ func transitionsOf(m *procedure.Machine, state string) []*procedure.Transition {
 	return nil
 }
 
-// formerTransitions returns the moves of a state that a move of the new version stands for: the one with its
-// name, or else those that lead to the same state, or else the first that led to a waived step and is gone.
+// formerTransitions returns the old transitions that correspond to trans, a transition of a new procedure version, or
+// nil if trans is new. A migration needs this to compare the rules of transitions that may have been renamed. It
+// searches the given state of the old version, and uses the first of these that it finds:
+//
+//   - the transition with the same event;
+//   - all transitions that share a destination with trans;
+//   - a removed transition that led to a step that the migration lets the case skip, since trans may have replaced it.
 func (d *env) formerTransitions(
 	to *procedure.Machine, was *procedure.State, trans *procedure.Transition,
 ) []*procedure.Transition {
@@ -246,7 +276,7 @@ func (d *env) formerTransitions(
 	}
 
 	sharesDestination := func(old procedure.Branch) bool {
-		// A move that stays in its state has no destination by which to recognise it under a new name.
+		// A transition that stays in its state has no destination to match.
 		return old.To != "" && slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.To == old.To })
 	}
 	var former []*procedure.Transition
@@ -260,8 +290,8 @@ func (d *env) formerTransitions(
 	}
 
 	is := to.State(was.Name)
-	// A move that led to a waived step has to lead elsewhere, so neither its name nor its destination need match. This
-	// applies only within a step that both versions have. If the step is removed, mv comes from relocatedTransitions.
+	// A transition that led to a waived step must now lead elsewhere, so both its name and its destination may differ.
+	// This applies only to a step that both versions have. For a removed step, trans comes from relocatedTransitions.
 	for _, old := range was.Transitions {
 		isGone := is != nil && is.Transition(old.Event) == nil
 		if isGone && slices.ContainsFunc(old.Branches, d.leadsToWaived) {
@@ -273,10 +303,13 @@ func (d *env) formerTransitions(
 
 func (d *env) leadsToWaived(b procedure.Branch) bool { return d.stateMap().Waived(b.To) != "" }
 
-// keepsConditions reports whether a move has the condition of its earlier form, and chooses its branches
-// alike. A branch may lead to a step that is new, or past one that is waived.
+// keepsConditions reports whether a transition keeps its guards (conditions) in a new procedure version. The arguments
+// are the transition's old and new declarations. A transition that had no guard of its own may gain one.
+//
+// If there are several branches, each must also keep its destination, or the same guard would decide something else. A
+// destination may change only if the new version adds the new step, or the migration lets the case skip the old step.
 func (d *env) keepsConditions(old, trans *procedure.Transition) bool {
-	// A move that had no condition may gain one.
+	// A transition that had no guard may gain one.
 	if old.When != nil && !isSameGuard(old.When, trans.When) {
 		return false
 	}
@@ -293,7 +326,7 @@ func (d *env) keepsConditions(old, trans *procedure.Transition) bool {
 	})
 }
 
-// isSameGuard reports whether two guards are written alike, or are both absent.
+// isSameGuard reports whether the guards a and b have the same source text, or are both nil.
 func isSameGuard(a, b *procedure.Guard) bool {
 	if a == nil || b == nil {
 		return a == b
@@ -301,14 +334,18 @@ func isSameGuard(a, b *procedure.Guard) bool {
 	return a.Source == b.Source
 }
 
-// stillBars reports whether a move of the new version bars whoever makes an event of the old one. An
-// event that is still to come may have a new name.
+// stillBars checks a separation-of-duties rule (not_by) during a migration to a new procedure version. In the old
+// version, whoever performed one transition (event), such as drafting, was barred from a later transition, such as
+// signing. stillBars reports whether the later transition still bars that person in its new declaration, trans.
+//
+// The new version may rename the event only if it has not yet happened, because the case records the person under the
+// old name.
 func (d *env) stillBars(to *procedure.Machine, trans *procedure.Transition, event string) bool {
 	if slices.Contains(trans.NotBy, event) {
 		return true
 	}
 
-	// Every move that stands for the event must then be in not_by.
+	// The event may have been renamed, so NotBy must list every new transition that corresponds to it.
 	for _, state := range d.m.States {
 		for _, successor := range transitionsOf(to, state.Name) {
 			standsForEvent := slices.Contains(d.formerTransitions(to, state, successor), state.Transition(event))
@@ -323,8 +360,9 @@ func (d *env) stillBars(to *procedure.Machine, trans *procedure.Transition, even
 	return !wasMade
 }
 
-// timerObstacle requires every timer to run as before and, if it had a limit, to have one still. Otherwise a migration
-// could hide or create lateness.
+// timerObstacle returns why the timers prevent migration to a new procedure version, or the zero Text. Every timer must
+// still exist, must run in the same steps as before, and must not lose its time limit. Otherwise a migration could hide
+// or create lateness.
 func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 	for _, was := range d.m.Timers {
 		is := to.Timer(was.Name)
@@ -332,13 +370,14 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 		if is == nil || losesLimit || !d.runsAlike(was, is, to) {
 			return i18n.T("in the new version, the time limit «%s» is removed, or starts, pauses or stops at different steps", was.Title)
 		}
-		if is.IsPeriod != was.IsPeriod { // it would hide a lateness, or create one
+		if is.IsPeriod != was.IsPeriod { // this would hide or create lateness
 			return i18n.T("«%s» is a deadline in one version, but in the other it is a period whose expiry does not make the case late", was.Title)
 		}
 	}
 
-	// A migration starts no timer. A new period whose start the case has passed would not expire, and a move may wait
-	// for that. A new deadline is accepted, and does not bind the case unless it starts later.
+	// A migration starts no timer, so a new timer never runs if the case is past its start. That is a problem for a
+	// period (a timer that sets no deadline), because a transition may wait for the period to end. A new deadline is
+	// accepted, and applies to the case only if its start is still ahead.
 	for _, timer := range to.Timers {
 		if timer.IsPeriod && d.m.Timer(timer.Name) == nil && d.hasPassedStartOf(timer) {
 			return i18n.T("the new version adds the period «%s», but the case has already passed the point where that period starts", timer.Title)
@@ -347,11 +386,14 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// runsAlike reports whether a timer pauses and stops alike in the steps that both versions have, and whether the
-// versions agree on its having started for this case. If it has stopped, and the case is not in a step that stops it,
-// it must also start in the same steps.
+// runsAlike reports whether a timer would behave the same for this case after migrating to a new procedure version. The
+// first two arguments are the timer's old and new declarations.
+//
+// The timer must pause and stop in the same steps, and both versions must agree on whether it has started. If the timer
+// has stopped and the case has since moved on, the start rules must match too, because different rules might have
+// restarted it.
 func (d *env) runsAlike(was, is *procedure.Timer, to *procedure.Machine) bool {
-	// A step that is added or removed has no counterpart to compare with.
+	// Compare only the steps that both versions have.
 	isInOneVersion := func(state string) bool { return d.m.State(state) == nil || to.State(state) == nil }
 	shared := func(states []string) []string { return slices.DeleteFunc(slices.Clone(states), isInOneVersion) }
 	areSame := func(a, b []string) bool { return slices.Equal(shared(a), shared(b)) }
@@ -363,15 +405,16 @@ func (d *env) runsAlike(was, is *procedure.Timer, to *procedure.Machine) bool {
 		return false
 	}
 
-	// If the case has moved on since the timer stopped, another list of starts might have begun the next run. That is
-	// impossible while it is in a step that stops the declared timer, because stopping takes precedence over starting.
+	// If the case has moved on since the timer stopped, different start rules might have restarted the timer. That is
+	// impossible while the case is in a step that stops the timer, because stopping takes precedence over starting.
 	timer := d.c.DeclaredTimer(was.Name)
 	isBetweenRuns := timer != nil && !timer.Active && !slices.Contains(was.Stops, d.c.State)
 	startsAlike := areSame(was.Starts, is.Starts) && slices.Equal(was.StartTransitions, is.StartTransitions)
 	return !isBetweenRuns || startsAlike
 }
 
-// hasPassedStartOf reports whether the case has been where a timer starts, or has made a move that starts it.
+// hasPassedStartOf reports whether the case's history contains something that starts the given timer, whether or not
+// the timer actually ran. A timer can start at the opening, on entry to a state, or with a transition.
 func (d *env) hasPassedStartOf(timer *procedure.Timer) bool {
 	wasEntered := func(state string) bool { return casefile.CountOf(d.c.StateCounts, state) > 0 }
 	wasMade := func(event string) bool { return casefile.CountOf(d.c.EventCounts, event) > 0 }
@@ -380,8 +423,10 @@ func (d *env) hasPassedStartOf(timer *procedure.Timer) bool {
 		slices.ContainsFunc(timer.StartTransitions, wasMade)
 }
 
-// dataObstacle requires the new version to know what the case has, and the case to have what the new
-// version relies on.
+// dataObstacle returns why the case's data prevents migration to a new procedure version, or the zero Text. The new
+// version must declare the values and documents that the case has or awaits (Case.Lacks), with compatible types. The
+// case must also have every input that the new version collects before the current state and relies on, for example in
+// a guard.
 func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	differs := func(name string) i18n.Text {
 		return i18n.T("in the new version, the field or document «%s» is removed or has a different type", d.titleOf(name))
@@ -393,7 +438,8 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 			return differs(name)
 		}
 	}
-	// The loop is over the declared documents, because the case may also have extra ones, which no version declares.
+	// Loop over the declared documents, because the case may also have documents requested in free text, which no
+	// version declares.
 	for i := range d.m.Documents {
 		name := d.m.Documents[i].Name
 		isInUse := journal.FindDocument(d.c.Documents, name) != nil || slices.Contains(d.c.Lacks, name)
@@ -402,8 +448,8 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 		}
 	}
 
-	// The new version's rules count on these, because all its paths to the state provide them. The case came by the old
-	// version's path, which may not have asked for them.
+	// The new version's rules rely on these inputs, because all its paths to this state provide them. The case came by
+	// a path of the old version, which may not have asked for them.
 	for _, name := range to.Assumes(d.c.State) {
 		if journal.FindFieldValue(d.c.Data, name) == nil && journal.FindDocument(d.c.Documents, name) == nil {
 			newVersion := env{m: to}
@@ -413,8 +459,9 @@ func (d *env) dataObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// acceptsOldValues reports whether both versions have a field, and the new form of it can hold every value that the
-// old form could.
+// acceptsOldValues reports whether a field's declaration in the new procedure version (is) can hold the values stored
+// under its old declaration (was). The type and the Personal flag must match, and no enum value may have been removed.
+// It returns false if either declaration is nil.
 func acceptsOldValues(was, is *procedure.Field) bool {
 	if was == nil || is == nil {
 		return false
@@ -424,7 +471,7 @@ func acceptsOldValues(was, is *procedure.Field) bool {
 	return is.Type == was.Type && is.Personal == was.Personal && !slices.ContainsFunc(was.Values, isRemoved)
 }
 
-// timerTitle returns the title of a declared timer, or of the limit of the visit.
+// timerTitle returns the display name of the named timer, which is a declared timer or sla.StepTimer.
 func (d *env) timerTitle(name string) i18n.Text {
 	if name == sla.StepTimer {
 		return labelVisit

@@ -8,8 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// CheckStateMap returns why a map does not fit two versions, or the zero text. It must name states of these versions,
-// one to one. A step maps to a step or is waived, and a final state maps to one with the same outcome.
+// CheckStateMap validates m, which maps the state names of an old procedure version to those of a new version for a
+// migration. It returns why m is invalid, or the zero Text.
+//
+// Every name must exist in its version, and no two old states may get the same new name. A final state must map to a
+// final state with the same outcome. Any other state must map to a state that is not final, or to "", which lets the
+// case do without that step.
 func CheckStateMap(from, to *procedure.Machine, m journal.StateMap) i18n.Text {
 	for _, mapping := range m {
 		was := from.State(mapping.From)
@@ -28,7 +32,7 @@ func CheckStateMap(from, to *procedure.Machine, m journal.StateMap) i18n.Text {
 			return i18n.T("«%s» can only map to a state of its kind: a step to a step, and a final state to one with the same outcome", mapping.From)
 		}
 
-		// The other state may also be one that the map does not name, and that keeps its name.
+		// Check all the old states, because a state that m does not mention keeps its name and could collide too.
 		for _, other := range from.States {
 			if !isWaived && other.Name != mapping.From && m.Rename(other.Name) == mapping.To {
 				return i18n.T("both «%s» and «%s» would become «%s»; a new state can stand for only one old state", mapping.From, other.Name, mapping.To)
@@ -46,7 +50,8 @@ func textNoSuchState(m *procedure.Machine, name string) i18n.Text {
 	return i18n.T("version %d has no state «%s», only: %s", m.Version, name, strings.Join(names, ", "))
 }
 
-// stateMap returns the map of the migration that is being decided.
+// stateMap returns the mapping from old to new state names in the command's migration, or nil if the command is not a
+// migration.
 func (d *env) stateMap() journal.StateMap {
 	if d.cmd == nil || d.cmd.Migration == nil {
 		return nil
@@ -54,7 +59,8 @@ func (d *env) stateMap() journal.StateMap {
 	return d.cmd.Migration.States
 }
 
-// waivedSteps returns the old names of the steps that the case loses by migrating.
+// waivedSteps returns the steps that the administrator lets the case skip by migrating it to a new procedure version;
+// see lostSteps. The steps have their names from the old version. The Migrated entry records them.
 func (d *env) waivedSteps(to *procedure.Machine) (names []string) {
 	for _, s := range d.lostSteps(to) {
 		names = append(names, d.stateMap().Waived(s.Name))

@@ -14,52 +14,64 @@ import (
 
 // This file decides which officer gets a case that reaches a unit.
 //
-// For each role and unit, a case remembers the officer who last held it there. That is the officer who made the
-// holder's move or forwarded the case, or for whom a substitute did so, and otherwise the officer who had the case
-// when it left. A release clears the memory.
+// For each role and unit, a case remembers the officer who last held the case there. That is the officer who made the
+// assignee's transition or forwarded the case, or for whom a substitute did so. Failing that, it is the officer who had
+// the case when it left. Releasing the case clears the remembered officer.
 //
-//   - When the case reaches that role and unit again, it returns to that officer, if they still have the role, are
-//     not on leave, may read the case, and not_by bars them from no move of the state. Otherwise it goes to the unit,
-//     and never to an earlier officer.
-//   - A move that sends the case back within one role and unit returns it to the officer who held it before that step.
-//   - A state that waits for the applicant goes to the unit and changes no memory, because whoever is at the counter
-//     serves the applicant.
-//   - A return does not lock the case; see [Holder.Returned]. A colleague takes it over by a claim, a forward or a
-//     move to the next state, and that entry has [journal.Entry.TakenFrom]. A move that stays in the state takes nothing over.
-//   - A move may name the next officer in [Command.Officer]. That is an assignment, and locks the case.
+//   - When the case reaches that role and unit again, it returns to the remembered officer. The officer must still have
+//     the role, be allowed to read the case, and not be on leave or barred by a not_by rule of the state. Otherwise the
+//     case goes to the unit's queue, and never to an earlier officer.
+//   - A transition that sends the case back within one role and unit returns it to the officer who held it before the
+//     current step.
+//   - In a state that waits for the applicant, the case goes to the unit's queue, because whoever is at the counter
+//     serves the applicant. The remembered officer does not change.
+//   - Returning a case to an officer does not lock it; see [journal.Assignee.Returned]. A colleague can take the case
+//     over by a claim, a forward or a transition to the next state, and that entry sets [journal.Entry.TakenFrom]. A
+//     transition that stays in the state does not take the case over.
+//   - A command may name the next officer in [Command.Officer]. That counts as an assignment, and locks the case to the
+//     officer.
 //
-// A unit may have the rule [organisation.LeastLoaded]. It applies when the opening, move or forward of an officer or
-// the applicant brings the unit a case that neither returns to an officer nor names one.
+// A unit with the rule [organisation.LeastLoaded] assigns cases automatically. The rule applies when an officer or the
+// applicant brings a case to the unit by an opening, a transition or a forward, and the rules above have chosen no
+// officer.
 //
-//   - The candidates are the officers to whom the case could return. So a wait for the applicant has none. Nor has a
-//     confidential case, and nobody is a candidate for an opinion that they asked for.
-//   - Decide reads no other case, so it cannot tell who has the fewest. It lists [Decision.Candidates], and the caller
-//     decides again with its choice in [Command.Assignee].
-//   - The entry records the choice as its holder; see [Holder.AutoAssigned]. A replay takes the choice from there, and
-//     so checks only that the officer was a candidate.
-//   - Like a return, the assignment does not lock the case.
+//   - The candidates must meet the same conditions as a remembered officer. There are no candidates for a confidential
+//     case, or in a state that waits for the applicant. An officer who asked for an opinion is not a candidate to give
+//     it.
+//   - Decide reads no other case, so it cannot tell which officer has the fewest cases. It lists [Decision.Candidates],
+//     and the caller calls Decide again with its choice in [Command.AssignedOfficer].
+//   - The entry records the choice as its assignee; see [journal.Assignee.AutoAssigned]. A replay takes the choice from
+//     the entry, and checks only that the officer was a candidate.
+//   - An automatic assignment does not lock the case.
 
-// departure says who makes a transition, and who has held the case in the step or unit that it leaves.
+// departure names the people involved when a case leaves a step or a unit. It is used to choose the next officer.
 type departure struct {
-	makers [2]string // the actor, and whom they act for
-	heldBy string    // as in Entry.HeldBy
+	makers [2]string // the actor, and the person on whose behalf the actor acts
+	heldBy string    // the officer to whom the case returns if it comes back, or ""
 }
 
-// departureBy returns the departure by an actor. by lists who may make the move.
+// departureBy works out which officer counts as having held the case in the step or unit that it is leaving. The case
+// can return to that officer later. The result's heldBy is "" if no officer counts.
+//
+// The actor makes the transition. The whom parameter is the person on whose behalf the actor acts, or "". The by
+// parameter lists the roles and other parties that may make the transition.
 func (d *decider) departureBy(actor, whom string, by []string) departure {
 	left := departure{makers: [...]string{actor, whom}}
 
 	assignee := d.c.Assignee
-	// Nobody holds a case before its opening. During a wait for the applicant, any officer at the counter may serve, so
-	// serving does not make them the officer to whom the case returns.
+	// A case has no assignee before it is opened. During a wait for the applicant, any officer at the counter may serve
+	// the applicant, so doing that does not make the case theirs.
 	if assignee.IsZero() || d.m.State(d.c.State).WaitsFor == procedure.WaitsForApplicant {
 		return left
 	}
 	left.heldBy = assignee.Officer
 
-	// Whoever makes the holder's move has held the case, even without claiming it. by may also list the applicant or
-	// another role, so the maker must be an officer in the holder's post. A substitute is the exception: with the role
-	// they need no delegation to move an unlocked case, but they still work for the absent officer.
+	// An officer who does the assignee's work counts as having held the case, even without claiming it. The transition
+	// may also be open to the applicant or to another role, so check that the person really has the assignee's role and
+	// unit.
+	//
+	// A substitute does not count, so that the case returns to the officer who was on leave. The standsIn test finds a
+	// substitute who has the same role, and so could act without naming that officer in whom.
 	person := cmp.Or(whom, actor)
 	isAssigneeTransition := slices.Contains(by, procedure.ByAssignee) || slices.Contains(by, assignee.Role)
 	standsIn := assignee.MayBeTakenOver() && d.view.IsSubstitute(actor, assignee.Officer, d.facts.Instant)
@@ -69,7 +81,9 @@ func (d *decider) departureBy(actor, whom string, by []string) departure {
 	return left
 }
 
-// recordDeparture copies to the draft who has held the case, and from whom they took it.
+// recordDeparture records who had the case in the step or unit that the draft entry e leaves, so that the case can
+// return to that officer later. It sets e.HeldBy to that officer. If the officer took the case over from a colleague,
+// it sets e.TakenFrom to the colleague.
 func (d *env) recordDeparture(e *journal.Entry, left departure) {
 	e.HeldBy = left.heldBy
 	if e.HeldBy != "" && e.HeldBy != d.c.Assignee.Officer {
@@ -77,8 +91,9 @@ func (d *env) recordDeparture(e *journal.Entry, left departure) {
 	}
 }
 
-// withLastOfficer returns the next holder with the officer who last held the case in that role and unit, if they can
-// work on it in the next state, and that state is not a wait for the applicant.
+// withLastOfficer returns next.assignee with the officer who last held the case in that role and unit, so that a case
+// which comes back goes to somebody who knows it. It returns next.assignee unchanged if there is no such officer, if
+// the officer cannot work on the next step, or if the next state waits for the applicant.
 func (d *decider) withLastOfficer(next transitionPlan) journal.Assignee {
 	assignee := next.assignee
 	officer := d.lastOfficerIn(next)
@@ -91,21 +106,23 @@ func (d *decider) withLastOfficer(next transitionPlan) journal.Assignee {
 	return assignee
 }
 
-// lastOfficerIn returns the officer who last held the case in the next role and unit, or in a unit that it has
-// succeeded. It returns "" if there is none, or if the case has lost them.
+// lastOfficerIn is used when a case returns to a unit. It returns the officer who last held the case in the unit and
+// role of next.assignee. If that unit has taken over from a dissolved unit, the dissolved unit's officers count too.
+//
+// It returns "" if there is no such officer, or if the case had been released to the unit's queue.
 func (d *env) lastOfficerIn(next transitionPlan) string {
 	h := next.assignee
 
-	// Within one role and unit, the officer who leaves the step keeps the case. But a reviewer who has
-	// the drafter's role sends the case back to the drafter, and not to themselves. If no officer held the step, as in
-	// a wait for the applicant, the records below tell who had the case before it.
+	// If the role and unit do not change, the current officer keeps the case. Sending the case back is an exception: a
+	// reviewer who has the drafter's role sends it to the drafter, not to themselves. If no officer held this step, as
+	// in a wait for the applicant, the search below finds the officer before it.
 	staysInPost := d.c.Assignee.Role == h.Role && d.c.Assignee.Unit == h.Unit
 	if staysInPost && !next.sendsBack() && next.heldBy != "" {
 		return next.heldBy
 	}
 
-	// Search from the latest record. An empty officer ends the search too, because a case that has lost its officer
-	// goes to the unit, and not to an earlier officer.
+	// Search from the latest record. Stop even at a record without an officer, because such a case must go to the
+	// unit's queue and not to an earlier officer.
 	for i := len(d.c.Fold.LastOfficers) - 1; i >= 0; i-- {
 		last := &d.c.Fold.LastOfficers[i]
 		if last.Role != h.Role {
@@ -118,18 +135,22 @@ func (d *env) lastOfficerIn(next transitionPlan) string {
 	return ""
 }
 
-// isAtWorkAs reports whether an officer has the role of h in its unit, and is not on leave when the move
-// is made.
+// isAtWorkAs reports whether officer has the role h.Role in the unit h.Unit, and is not on leave at the time of the
+// transition.
 func (d *decider) isAtWorkAs(officer string, h journal.Assignee) bool {
 	return d.view.HasRole(officer, h.Unit, h.Role) && d.view.AwayUntil(officer, d.facts.Instant).IsZero()
 }
 
-// canTake reports whether an officer can do the work of the next state as soon as the case arrives.
+// canTake reports whether the officer can work on the case as soon as the planned transition is made. The officer must
+// have the next step's role in the next unit, and be allowed to read the case. The officer must be neither on leave nor
+// barred by the separation of duties.
 func (d *decider) canTake(officer string, next transitionPlan) bool {
 	return d.isAtWorkAs(officer, next.assignee) && d.readsOnArrival(officer, next.assignee) && !d.isBarred(officer, next)
 }
 
-// isBarred reports whether not_by denies an officer any move of the next state, once the transition is made.
+// isBarred reports whether the separation of duties would stop the officer from making at least one transition of the
+// next state. For example, whoever drafted a decision may not approve it. A transition's not_by rule lists the earlier
+// events that disqualify a person. The planned transition counts as already made.
 func (d *env) isBarred(officer string, next transitionPlan) bool {
 	hasMade := func(event string) bool {
 		isMakingIt := next.transition != nil && next.transition.Event == event && slices.Contains(next.makers[:], officer)
@@ -144,7 +165,9 @@ func (d *env) isBarred(officer string, next transitionPlan) bool {
 	return false
 }
 
-// withNamedOfficer returns the next holder with the officer whom the command names, if it names one.
+// withNamedOfficer returns next.assignee with the officer whom the command names for the next step, or unchanged if the
+// command names nobody. It refuses the command if there is no next step, if the actor may not assign cases in the next
+// unit, or if the named officer cannot work on the step.
 func (d *decider) withNamedOfficer(next transitionPlan, now time.Time) (journal.Assignee, error) {
 	officer := d.cmd.Officer
 	if officer == "" {
@@ -152,15 +175,15 @@ func (d *decider) withNamedOfficer(next transitionPlan, now time.Time) (journal.
 	}
 
 	assignee := next.assignee
-	if assignee.IsZero() { // the move ends the case or stays in its state, so there is no next step to assign
+	if assignee.IsZero() { // the transition ends the case or stays in its state
 		return journal.Assignee{}, d.refuseUnwanted(textNoNextStep, casefile.OfficerName)
 	}
 	if !d.mayAssignIn(assignee.Unit, now) {
 		return journal.Assignee{}, d.refuse(casefile.CodeNotYours, textOnlyHeadNamesOfficer(d.unitTitle(assignee.Unit)))
 	}
 
-	// Naming an officer locks the case to them, so they must be able to finish the step. In a confidential case that
-	// includes being a reader once it arrives.
+	// Naming an officer locks the case to that officer, who must therefore be able to finish the step. For a
+	// confidential case, that includes being allowed to read it.
 	if !d.view.HasRole(officer, assignee.Unit, assignee.Role) || !d.readsOnArrival(officer, assignee) {
 		reason := textBadAssignee(d.unitTitle(assignee.Unit), d.m.Role(assignee.Role).Title, d.officersWhoCanTake(next))
 		return journal.Assignee{}, d.refuseWithNames(casefile.CodeNeeds, reason, casefile.OfficerName)
@@ -176,8 +199,11 @@ func (d *decider) withNamedOfficer(next transitionPlan, now time.Time) (journal.
 	return assignee.WithOfficer(officer), nil
 }
 
-// withAutomaticOfficer returns the next holder with the officer whom the caller has chosen, if they are a candidate.
-// Otherwise it leaves the case to the unit, and also returns the candidates.
+// withAutomaticOfficer handles a unit that assigns incoming cases to its least loaded officer. Only the caller of
+// Decide knows the officers' workloads, so it makes the choice.
+//
+// If Command.AssignedOfficer is an eligible officer, the result is next.assignee with that officer. Otherwise the
+// result is next.assignee unchanged, and candidates lists the officers from whom the caller can choose, if any.
 func (d *decider) withAutomaticOfficer(next transitionPlan) (assignee journal.Assignee, candidates []string) {
 	assignee = next.assignee
 	candidates = d.candidatesFor(next)
@@ -190,10 +216,11 @@ func (d *decider) withAutomaticOfficer(next transitionPlan) (assignee journal.As
 	return assignee, nil
 }
 
-// candidatesFor returns the officers to whom the next holder's rule of assignment may give the next step,
-// sorted by id. It returns nil if the rule does not apply.
+// candidatesFor returns the IDs, sorted, of the officers to whom the next unit could assign the case automatically. It
+// returns nil if automatic assignment does not apply, for example because the unit does not use it or the case already
+// has an officer.
 func (d *decider) candidatesFor(next transitionPlan) []string {
-	unit := d.view.Unit(next.assignee.Unit) // nil if the move stays in its state, or ends the case
+	unit := d.view.Unit(next.assignee.Unit) // nil if the transition stays in its state or ends the case
 	if unit == nil || unit.Assignment != organisation.LeastLoaded {
 		return nil
 	}
@@ -204,28 +231,32 @@ func (d *decider) candidatesFor(next transitionPlan) []string {
 		return nil
 	}
 
-	// Whoever asked for an opinion may not give it.
+	// An officer who asked for an opinion may not be the one who gives it.
 	cannotTake := func(officer string) bool { return !d.canTake(officer, next) || d.c.IsAsker(officer) }
 	candidates := slices.DeleteFunc(unit.OfficersInRole(next.assignee.Role), cannotTake)
 	slices.Sort(candidates)
 	return candidates
 }
 
-// mayAssignIn reports whether the actor may assign cases in a unit, in their own right or as a substitute.
+// mayAssignIn reports whether the command's actor may assign the case to an officer of unit. The actor must be the head
+// of that unit or of a unit above it, or a substitute for such a head. The head must have access to the case.
 func (d *env) mayAssignIn(unit string, now time.Time) bool {
 	assigns := func(person string) bool { return d.view.Oversees(person, unit) && d.isOpenTo(person) }
 	actor := d.cmd.Actor
 	return journal.IsOfficer(actor) && (assigns(actor) || slices.ContainsFunc(d.view.StandsInFor(actor, now), assigns))
 }
 
-// officersWhoCanTake returns the officers who can do the next step.
+// officersWhoCanTake returns the officers of the next unit who could work on the case after the transition next.
 func (d *decider) officersWhoCanTake(next transitionPlan) []string {
 	cannotTake := func(officer string) bool { return !d.canTake(officer, next) }
 	return slices.DeleteFunc(d.view.OfficersInRole(next.assignee.Unit, next.assignee.Role), cannotTake)
 }
 
-// addOfficerField lets an actor who may assign in the next unit name its officer. The form offers that only where
-// there is a choice to make, or the command names an officer already.
+// addOfficerField adds an optional field to an option's form, for choosing the next step's officer. The field is
+// offered only to an actor who may assign cases in the next unit.
+//
+// The field is left out if there is nothing to choose: fewer than two officers can take the case, or the next step
+// waits for the applicant. It is kept even then if the command already names an officer.
 func (d *decider) addOfficerField(o *Option, now time.Time, next transitionPlan) {
 	if !d.mayAssignIn(next.assignee.Unit, now) {
 		return
@@ -242,7 +273,8 @@ func (d *decider) addOfficerField(o *Option, now time.Time, next transitionPlan)
 	o.Fields = append(o.Fields, field)
 }
 
-// namedOfficer returns the Command.Officer that leads to an entry.
+// namedOfficer returns the officer whom the entry's command named (Command.Officer), such as a new assignee or the
+// recipient of a reminder. An audit uses it to rebuild the command from the journal.
 func namedOfficer(e *journal.Entry) string {
 	if e.Assigns() {
 		return e.Assignee.Officer
@@ -250,8 +282,9 @@ func namedOfficer(e *journal.Entry) string {
 	return e.Officer
 }
 
-// chosenAssignee returns the Command.Assignee that leads to an entry. The holder of any entry but an opening, a move or
-// a forward was assigned earlier.
+// chosenAssignee returns the officer to whom the entry assigned the case automatically, or "". An audit uses it to
+// rebuild Command.AssignedOfficer from the journal. Only an opening, a transition or a forward makes such an
+// assignment; other entries merely repeat the assignee.
 func chosenAssignee(e *journal.Entry) string {
 	bringsCase := e.Kind.ChangesState() || e.Kind == journal.Forwarded
 	if bringsCase && e.Assignee.AutoAssigned {

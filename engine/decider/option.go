@@ -12,57 +12,70 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Option is something that can be done to a case now. Its guards are not evaluated yet,
-// because they may read the command's input.
+// Option is an action that can be taken on a case now: a transition of its procedure, or a built-in event such as
+// claim. The command may still be refused, because the transition's guards (conditions) can depend on the command's
+// input and have not been evaluated.
 type Option struct {
-	// Event is the Command.Event that chooses the option.
+	// Event is the value of Command.Event that selects the option.
 	Event string
-	// Title is what people call the event.
+	// Title is the event's display name.
 	Title i18n.Text
-	// By lists who may do it: roles, or holder, applicant or parent. Built-in events also
-	// use ByHead, ByLeader, ByOfficer, ByMaker, ByReader, ByReceiver and ByRespondent.
+	// By lists who may take the action: role names, "holder" (the assignee), "applicant" or "parent". Built-in events
+	// also use ByHead, ByLeader, ByOfficer, ByMaker, ByReader, ByReceiver and ByRespondent.
 	By []string
-	// Needs lists the input that the command must carry.
+	// Needs lists the inputs that the command takes, such as fields and documents.
 	Needs []procedure.Need
-	// Transition is the declared move, or nil for a built-in event.
+	// Transition is the procedure's transition, or nil for a built-in event.
 	Transition *procedure.Transition
-	// IsSpent reports that the option is used up. Forms lists it only to say why.
+	// IsSpent means that the action is no longer possible, for example because it has been taken as often as allowed.
+	// [Forms] lists such an option only to explain why.
 	IsSpent bool
-	// IsRepeat reports that the move has reached its at_most, and can only ask again for the documents that the
-	// applicant has just sent online. Only Forms sets it.
+	// IsRepeat marks a request for documents that has already been made as often as the procedure allows (at_most). It
+	// may now only ask again for documents that the applicant has just sent online, in case they are unreadable. Only
+	// [Forms] sets it.
 	IsRepeat bool
-	// For is whom the person would act for, or "" if they act in their own right.
+	// For is the person on whose behalf the actor would act, or "" if the actor would act for themselves.
 	For string
 
-	// Fields is the option's form. Only Forms fills it in.
+	// Fields holds the fields of the option's form. Only [Forms] sets it.
 	Fields []Field
-	// Refusal is set by Forms if the option is impossible.
+	// Refusal says why the action is not possible, or is nil. Only [Forms] sets it.
 	Refusal *casefile.Refusal
-	// Preview is set by Forms for a correction, once nothing but its reason is missing, and for
-	// EventConfirm.
+	// Preview shows what a correction would change. [Forms] sets it once the correction's form is filled in, even if
+	// the reason is still missing. It is also set for [journal.EventConfirm].
 	Preview *Preview
 }
 
-// IsBuiltin reports whether the option is a built-in event, and not a move of the procedure.
+// IsBuiltin reports whether the option is a built-in event, such as claim or forward, and not a transition of the
+// procedure.
 func (o *Option) IsBuiltin() bool { return o.Transition == nil && builtinByEvent[o.Event] != nil }
 
-// Values of Option.By that only built-in events use.
+// Values of [Option.By], which says who may take an action on a case. These values are used only by built-in events,
+// not by the transitions that a procedure declares.
 const (
-	ByHead    = "head"    // the head of the holding unit
-	ByOfficer = "officer" // any officer with a role of the procedure
-	ByMaker   = "maker"   // the person who made the last move
-	ByLeader  = "leader"  // the head of a unit that holds or held the case, or of a unit above
-	// ByReader is a reader of a confidential case or, if all are gone or on leave, an auditor.
+	ByHead    = "head"    // the head of the unit to which the case is assigned
+	ByOfficer = "officer" // any officer who has one of the procedure's roles
+	ByMaker   = "maker"   // the person who made the last transition
+	ByLeader  = "leader"  // the head of any unit that has had the case, or of a unit above such a unit
+	// ByReader is a person who has access to a confidential case. An auditor may act instead if everyone with access
+	// has left or, while the case is open, is on leave.
 	ByReader = "reader"
 	// ByReceiver is an officer of the unit that received the case.
 	ByReceiver = "receiver"
-	// ByRespondent is an officer whom a finding concerns, the head of a unit that it concerns, or
-	// whoever was asked for an explanation.
+	// ByRespondent is a person who may respond to a finding (a detected problem, such as a delay): an officer named in
+	// the finding, the head of a unit named in it, or anyone who was asked for an explanation.
 	ByRespondent = "respondent"
 )
 
-// Options lists what anybody can do to a case: the moves of its state, then the built-in events.
-// Only [Forms] offers corrections, and the commands that manage requests.
+// Options lists the actions that can be taken on c at now, regardless of who takes them: first the transitions of the
+// current state, then built-in events such as claim and forward. A case that is not opened yet has one option, the
+// opening. A case that has ended has none.
+//
+// A transition is left out if it is automatic, has been made as often as allowed, or is reserved for another office
+// that is doing the current step. While the case is suspended, only transitions that withdraw it are listed.
+//
+// Use [OptionsFor] for the actions of one person. Use [Forms] to get corrections and the commands that manage child
+// cases as well.
 func Options(m *procedure.Machine, org *organisation.View, c *casefile.Case, now time.Time) (list []Option) {
 	switch {
 	case !c.Started():
@@ -81,7 +94,8 @@ func Options(m *procedure.Machine, org *organisation.View, c *casefile.Case, now
 	return appendBuiltins(list, m, org, c, now)
 }
 
-// resumeOption returns the option that resumes a suspended case; see authoriseResume.
+// resumeOption returns the option that resumes the suspended case c. Its By lists those who may make the transition
+// that suspended the case, plus the unit's head if they include the assignee. authoriseResume does the actual check.
 func resumeOption(m *procedure.Machine, c *casefile.Case) Option {
 	resume := builtinOption(journal.EventResume)
 	resume.By = c.SuspendingTransition(m.State(c.State)).By
@@ -91,8 +105,8 @@ func resumeOption(m *procedure.Machine, c *casefile.Case) Option {
 	return resume
 }
 
-// appendBuiltins appends the everyday built-in events that apply to an open case. Corrections and supervising commands
-// are listed by correctionOptions and supervisionOptions. It leaves out EventErase and EventAnswer too.
+// appendBuiltins appends to list the routine built-in actions that apply to an open case, such as claim, forward and
+// note. It does not cover corrections, a head's supervisory commands, erasing personal data, or answering a finding.
 func appendBuiltins(
 	list []Option, m *procedure.Machine, org *organisation.View, c *casefile.Case, now time.Time,
 ) []Option {
@@ -101,8 +115,8 @@ func appendBuiltins(
 		add(journal.EventTakeBack)
 	}
 
-	// A case that has returned to an officer, or was assigned automatically, is not locked, so it can be both claimed
-	// and released.
+	// A case is locked to an officer who claimed it or was chosen by a person. A case that came back to an officer, or
+	// was assigned automatically, has an officer but is not locked. It can therefore be both claimed and released.
 	if !c.Assignee.IsLocked() {
 		add(journal.EventClaim)
 	}
@@ -114,7 +128,7 @@ func appendBuiltins(
 		return append(list, builtinOption(journal.EventNote), resumeOption(m, c))
 	}
 
-	if c.Supplied { // the requested documents have ended a wait, and the holder may reject one as the wrong document
+	if c.Supplied { // the requested documents have arrived, and the assignee may reject a wrong one
 		add(journal.EventHandBack)
 	}
 	if len(forwardTargets(m, org, m.State(c.State), c)) > 0 {
@@ -127,7 +141,7 @@ func appendBuiltins(
 	return list
 }
 
-// disables reports whether an option is among the command's Disabled.
+// disables reports whether o is a built-in event that cmd.Disabled forbids the sender to use.
 func (cmd *Command) disables(o Option) bool {
 	return o.Transition == nil && slices.Contains(cmd.Disabled, o.Event)
 }
@@ -136,25 +150,29 @@ func optionOf(m *procedure.Machine, c *casefile.Case, trans *procedure.Transitio
 	return Option{Event: trans.Event, Title: trans.Title, By: trans.By, Needs: currentNeeds(m, c, trans, trans.Needs), Transition: trans}
 }
 
-// isManual reports whether a person makes the move, rather than the engine or the parent
-// case.
+// isManual reports whether trans can be chosen by a command, as opposed to being made only automatically or only by the
+// parent case.
 func isManual(trans *procedure.Transition) bool {
 	return !trans.Automatic() && !slices.Equal(trans.By, []string{procedure.ByParent})
 }
 
-// isUsedUp reports whether the move has been made as often as allowed, and cannot repeat a request either.
+// isUsedUp reports whether trans can no longer be made in c: it has been made as often as its at_most allows, and the
+// exception for repeating a request for documents (see mayOnlyRepeat) does not apply.
 func isUsedUp(c *casefile.Case, trans *procedure.Transition) bool {
 	return hasReachedAtMost(c, trans) && !mayOnlyRepeat(c, trans)
 }
 
-// hasReachedAtMost reports whether the move has been made as often as its at_most allows.
+// hasReachedAtMost reports whether trans has been made in c as many times as the procedure allows (trans.AtMost). An
+// AtMost of 0 means that there is no maximum.
 func hasReachedAtMost(c *casefile.Case, trans *procedure.Transition) bool {
 	if trans.AtMost == 0 {
 		return false
 	}
 
-	// If the case replaces a voided one, the moves that gave that case more time count too. An extension
-	// on the way to another state does not, because the replacement may have to repeat it.
+	// If c replaces a voided (cancelled) case, also count the transitions that gave the voided case more time. Those
+	// are its requests for documents and its suspensions (Predecessor.Stops), and its extensions. Do not count an
+	// extension that came with a change of state, because c may have to make that transition again to reach the same
+	// step.
 	inherited := casefile.CountOf(c.Predecessor.Stops, trans.Event)
 	if staysInState(trans) {
 		inherited = max(inherited, c.InheritedExtensions(trans.Event))
@@ -162,10 +180,14 @@ func hasReachedAtMost(c *casefile.Case, trans *procedure.Transition) bool {
 	return casefile.CountOf(c.EventCounts, trans.Event)+inherited >= int64(trans.AtMost)
 }
 
-// exhaustedOptions lists, for an open case that is not suspended, what Options omits but a person may look for: moves
-// made as often as allowed, and taking back their own recent move if it was final at once.
+// exhaustedOptions returns actions that the actor may expect to find but that are no longer possible, so that a form
+// can explain why. Each option has IsSpent set. There are two kinds:
+//
+//   - a transition that has been made as often as the procedure allows;
+//   - undoing the actor's own recent transition, if that transition was final at once, for example because it issued
+//     the result.
 func exhaustedOptions(m *procedure.Machine, c *casefile.Case, actor string, now time.Time) (list []Option) {
-	// In a case on which nobody can work, a missing move needs no explanation of its own.
+	// If nobody can work on the case at all, there is no need to explain individual actions.
 	if !c.Started() || c.Ended() || c.Suspended() {
 		return nil
 	}
@@ -178,8 +200,7 @@ func exhaustedOptions(m *procedure.Machine, c *casefile.Case, actor string, now 
 		}
 	}
 
-	// Somebody who has just moved the case expects to be able to undo that, so the form must tell them why they cannot.
-	// last.seq is 0 if the case remembers no such move, as when somebody has acted on it since.
+	// last.Seq is 0 if there is no transition to undo, for example because somebody has acted on the case since.
 	last := &c.Fold.LastTransition
 	isOwnRecentTransition := last.Seq > 0 && last.Actor == actor && !now.After(last.At.Add(casefile.TakeBackWithin))
 	if isOwnRecentTransition && last.IsFinal {
@@ -190,15 +211,18 @@ func exhaustedOptions(m *procedure.Machine, c *casefile.Case, actor string, now 
 	return list
 }
 
-// OptionsFor returns the Options that roles and the separation of duties allow one
-// person, sorted by event. whom is as in Command.For.
+// OptionsFor returns the actions that one person is authorised to take on a case now, sorted by event. It filters
+// [Options] by roles and by the separation of duties. The whom parameter is the person on whose behalf the actor acts,
+// or ""; see [Command.For].
 func OptionsFor(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, actor, whom string, now time.Time,
 ) []Option {
 	return optionsFor(m, org, c, Command{Actor: actor, For: whom}, now)
 }
 
-// optionsFor is OptionsFor for the sender of a command.
+// optionsFor returns the actions that the sender of a command is authorised to take, as [OptionsFor] does. It takes a
+// whole Command, because a program that sends commands may be restricted, for example to certain tasks. The command's
+// Event is ignored.
 func optionsFor(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, sender Command, now time.Time,
 ) []Option {
@@ -217,7 +241,8 @@ func optionsFor(
 	return allowed
 }
 
-// authoriseOption checks that the actor may choose the option, and sets its For.
+// authoriseOption returns an error if the command's actor is not allowed to take the action o. It sets o.For to the
+// person on whose behalf the actor would act, or to "" if the actor would act for themselves.
 func (d *env) authoriseOption(o *Option, now time.Time) (err error) {
 	if o.Transition == nil {
 		o.For, err = d.builtin().authorise(d, now)
@@ -231,7 +256,8 @@ func (d *env) authoriseOption(o *Option, now time.Time) (err error) {
 	return d.checkRestrictions(o.Transition, o.For)
 }
 
-// staysInState reports whether no branch of a move has a destination.
+// staysInState reports whether trans always leaves the case in its current state, because none of its branches has a
+// destination.
 func staysInState(trans *procedure.Transition) bool {
 	return !slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.To != "" })
 }

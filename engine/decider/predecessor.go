@@ -11,7 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// updateInheritedTimer is updateDeclaredTimer for a timer that the case takes over from a voided one.
+// updateInheritedTimer starts, pauses, resumes or stops an inherited timer when the case enters the given state. It
+// appends the changes to the draft entry e.
+//
+// A case that replaces a voided (cancelled) case continues that case's timers, so that voiding gains the office no
+// time. For those timers, this function replaces updateDeclaredTimer.
 func (d *decider) updateInheritedTimer(e *journal.Entry, timer *procedure.Timer, to *procedure.State) error {
 	isOpening := !d.c.Started()
 	if isOpening {
@@ -25,9 +29,9 @@ func (d *decider) updateInheritedTimer(e *journal.Entry, timer *procedure.Timer,
 		}
 	}
 
-	// The first state must not pause or stop a timer that was running in the voided case, because that case may have
-	// got further. Nor may a timer that starts with the opening begin another run, which would give the office its time
-	// anew. An opening that ends the case at once does go on to updateDeclaredTimer, which stops an active timer.
+	// At the opening, do not pause or stop a timer that was running, because the voided case may have got further than
+	// the first state. Do not restart a timer that starts at the opening either, because the office would get its full
+	// time again. If the opening ends the case at once, fall through so that the timer stops.
 	if isOpening && !to.Final() {
 		if timer.StartsAtOpening() || d.draftTimer(e, timer.Name).Active {
 			return nil
@@ -36,8 +40,11 @@ func (d *decider) updateInheritedTimer(e *journal.Entry, timer *procedure.Timer,
 	return d.updateDeclaredTimer(e, timer, to)
 }
 
-// inheritTimer adds to the opening the timer of a voided case. One that was running towards no fixed date is counted
-// again, because the time since the void counts and the calendar may have changed.
+// inheritTimer lets a new case continue a timer of the voided (cancelled) case that it replaces. It appends the change
+// to the opening entry e.
+//
+// The due date of an active timer is recalculated, because the time since the voiding counts and the calendar may have
+// changed. A limit that is a fixed date keeps its due date.
 func (d *decider) inheritTimer(e *journal.Entry, timer *sla.Timer) error {
 	change := sla.Change{
 		Timer:      timer.Name,
@@ -51,8 +58,8 @@ func (d *decider) inheritTimer(e *journal.Entry, timer *sla.Timer) error {
 		Target:     timer.Target,
 	}
 
-	// A limit that lasts until a date keeps the due date that it had in the voided case, if it had one. recount would
-	// read the date from the field of the replacement, so a void could move the deadline.
+	// If the limit is a date from a field, keep the due date of the voided case. recalculate would read the field of
+	// the new case, so voiding a case could move the deadline.
 	hasFixedDate := timer.Limit.Until != "" && !timer.Due.IsZero()
 	if timer.Active && !hasFixedDate {
 		dates, err := d.recalculate(timer, "")
@@ -67,8 +74,9 @@ func (d *decider) inheritTimer(e *journal.Entry, timer *sla.Timer) error {
 	return nil
 }
 
-// wouldFirstStart reports whether entering a state would start a timer for the first time in a case without a
-// predecessor.
+// wouldFirstStart reports whether the procedure would start the timer for the first time when the case enters the given
+// state. It ignores whether the timer is already running. A timer can be running early if the case replaces a voided
+// case, or was transferred from another district.
 func (d *env) wouldFirstStart(timer *procedure.Timer, to *procedure.State) bool {
 	if timer.StartsAtOpening() {
 		return !d.c.Started()
@@ -77,16 +85,19 @@ func (d *env) wouldFirstStart(timer *procedure.Timer, to *procedure.State) bool 
 	return slices.Contains(timer.Starts, to.Name) && !slices.ContainsFunc(timer.Starts, wasEntered)
 }
 
-// chooseInheritedLimit lets the values and the version of the replacement choose the limit of an inherited first
-// run that is still active, because the case may have been voided for a wrong value or version.
+// chooseInheritedLimit chooses a timer's limit again, when the case reaches the point where the timer would normally
+// start. It is for a timer that is running already, because the case arrived by a transfer or replaces a voided
+// (cancelled) case. The earlier choice may have rested on a wrong field value or procedure version.
+//
+// If the limit differs, it appends a correction to the draft entry. Any extensions are kept.
 func (d *decider) chooseInheritedLimit(draft *journal.Entry, declared *procedure.Timer) error {
 	timer := d.draftTimer(draft, declared.Name)
 	index, limit, err := d.chooseLimit(&declared.Within)
 	if err != nil {
 		return err
 	}
-	// This stands in for the choice that a first start makes. A run that has stopped was judged in the voided case, and
-	// a later run chose its limit when it restarted.
+	// Only an active first run needs a new limit. A run that has stopped was judged in the voided case, and a later run
+	// chose its own limit when it started.
 	isUnchanged := index == timer.LimitIndex && isSameLimit(limit, timer.BaseLimit)
 	if !timer.Active || timer.Run > 1 || isUnchanged {
 		return nil
@@ -102,7 +113,8 @@ func (d *decider) chooseInheritedLimit(draft *journal.Entry, declared *procedure
 		return err
 	}
 
-	// As in a correction, a timer that has run out gets no later due date, or the void would hide the delay.
+	// Do not postpone a due date that has passed, because voiding a case would then hide the delay. Corrections follow
+	// the same rule.
 	if draft.At.After(timer.Due) && calendar.IsLater(dates.Due, timer.Due) {
 		return nil
 	}
@@ -121,15 +133,17 @@ func (d *decider) chooseInheritedLimit(draft *journal.Entry, declared *procedure
 	return nil
 }
 
-// isSameLimit reports whether two limits allow the same time. "Same day" has two spellings, with N 0 or 1.
+// isSameLimit reports whether a and b are the same limit. It treats an N of 0 as 1, because the limit "same day" can be
+// stored with either.
 func isSameLimit(a, b sla.Limit) bool {
 	a.N = max(a.N, 1)
 	b.N = max(b.N, 1)
 	return a == b
 }
 
-// unmatchedReceipt returns the receipt of a voided case if reception had started a timer there that this version
-// does not have. Otherwise it returns zero.
+// unmatchedReceipt returns when the application was received, if this case replaces a voided (cancelled) case but
+// cannot inherit a timer that started at that time. That happens when this case's procedure version has no timer of the
+// same name. The new version's timers can then count from the returned time. Otherwise the result is the zero time.
 func (d *env) unmatchedReceipt() time.Time {
 	p := &d.c.Predecessor
 	for i := range p.Timers {

@@ -13,7 +13,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// refuse returns a *Refusal of the command, or of the automatic move that fell due. names become Refusal.Names.
+// refuse returns a [*casefile.Refusal], the error that says why the current command or automatic transition is not
+// allowed. The names identify what the refusal is about, such as fields, timers or units.
+//
+// It also fills in the titles of those names, and the details that always accompany the code. For example, a CodeClosed
+// refusal gives the case's outcome.
 func (d *env) refuse(code casefile.Code, reason i18n.Text, names ...string) error {
 	refusal := &casefile.Refusal{
 		Code:   code,
@@ -22,18 +26,19 @@ func (d *env) refuse(code casefile.Code, reason i18n.Text, names ...string) erro
 		Names:  slices.Sorted(slices.Values(names)),
 		Titles: map[string]i18n.Text{},
 	}
-	if d.cmd != nil { // a decision that only fires timers has no command
+	if d.cmd != nil { // there is no command when only timers are fired
 		refusal.Event = d.cmd.Event
 	}
 
-	// The names of these two codes are inputs.
+	// For these two codes, names are the invalid inputs, so report each as a field error.
 	if d.cmd != nil && (code == casefile.CodeNeeds || code == casefile.CodePastDate) {
 		for _, name := range refusal.Names {
 			refusal.Fields = append(refusal.Fields, casefile.FieldError{Key: name, Problem: d.problemOf(name), Reason: reason})
 		}
 	}
 
-	// These arguments follow from the case and the command. The caller adds or replaces others with withArg.
+	// Add the arguments that follow from the case and the command. The caller can add or replace arguments with
+	// withArg.
 	switch code {
 	case casefile.CodeClosed:
 		refusal.Args = map[string]string{"outcome": string(d.c.Outcome)}
@@ -42,27 +47,30 @@ func (d *env) refuse(code casefile.Code, reason i18n.Text, names ...string) erro
 	case casefile.CodeNoSuchTransition:
 		refusal.Args = map[string]string{"state": d.c.State}
 	case casefile.CodeNotYours:
-		// This is the by list of a built-in command. refuseActor replaces it with that of a declared move.
+		// Assume a built-in event. For a declared transition, refuseActor replaces the arguments.
 		refusal.Args = d.notYoursArgs(builtinOption(refusal.Event).By)
 	}
 
-	// The names of these two codes are ids of units, which the organisation titles and the procedure does not. The loop
-	// policy may also name another office, which gets no title.
+	// For these two codes, names are unit IDs, whose titles come from the organisation and not from the procedure.
+	// CodeLoopPolicy may also name another office, which gets no title.
 	namesAreUnits := code == casefile.CodeNameTheUnit || code == casefile.CodeLoopPolicy
 	for _, name := range names {
 		title := d.titleOf(name)
 		if namesAreUnits {
 			title = d.unitTitle(name)
 		}
-		if title != i18n.Verbatim(name) { // a name that has no title, such as an officer's id, stays out of Titles
+		if title != i18n.Verbatim(name) { // omit names that have no title, such as an officer's ID
 			refusal.Titles[name] = title
 		}
 	}
 	return refusal
 }
 
-// notYoursArgs returns the arguments of CodeNotYours. They name the holder only if the move is the holder's, and only
-// to an officer who may read the case.
+// notYoursArgs returns the arguments of a CodeNotYours refusal, which tells the actor that somebody else must take the
+// action. The argument "by" lists who may take it.
+//
+// The argument "officer" is the officer to whom the case is locked, or "" if it is not locked. It is present only if
+// the action is the assignee's, and the actor is an officer who may read the case.
 func (d *env) notYoursArgs(by []string) map[string]string {
 	args := map[string]string{"by": strings.Join(by, ",")}
 	if !slices.Contains(by, procedure.ByAssignee) || d.cmd == nil {
@@ -79,7 +87,7 @@ func (d *env) notYoursArgs(by []string) map[string]string {
 	return args
 }
 
-// asRefusal returns the *Refusal of an error, or nil if the error is no refusal.
+// asRefusal returns the Refusal that err is or wraps, or nil if there is none.
 func asRefusal(err error) *casefile.Refusal {
 	refusal, _ := errors.AsType[*casefile.Refusal](err)
 	return refusal
@@ -87,7 +95,8 @@ func asRefusal(err error) *casefile.Refusal {
 
 func isRefusal(err error) bool { return asRefusal(err) != nil }
 
-// withArg adds an argument to a refusal that refuse has returned.
+// withArg adds a named detail to a refusal's Args, such as "limit" = "5 working days", and returns the refusal. The
+// error must be a *casefile.Refusal, which is modified in place.
 func withArg(refusal error, key, value string) error {
 	r := asRefusal(refusal)
 	if r.Args == nil {
@@ -97,12 +106,14 @@ func withArg(refusal error, key, value string) error {
 	return r
 }
 
-// withUntil adds the argument "until" to a refusal.
+// withUntil sets the argument "until" of refusal to the given time, in UTC and RFC 3339 format, and returns the
+// refusal.
 func withUntil(refusal error, until time.Time) error {
 	return withArg(refusal, "until", until.UTC().Format(time.RFC3339))
 }
 
-// refuseMissing refuses a command that lacks required inputs.
+// refuseMissing returns the refusal for a command that lacks the named required inputs. Each input also gets its own
+// field error, for display in a form.
 func (d *env) refuseMissing(names ...string) error {
 	var titles []i18n.Text
 	for _, name := range names {
@@ -113,42 +124,48 @@ func (d *env) refuseMissing(names ...string) error {
 	for i := range refusal.Fields {
 		bad := &refusal.Fields[i]
 		bad.Reason = textMissing(d.titleOf(bad.Key))
-		if bad.Key == procedure.NeedLacks { // its title is "Missing documents"
+		if bad.Key == procedure.NeedLacks { // avoid the message "missing: Missing documents"
 			bad.Reason = i18n.T("choose at least one document")
 		}
 	}
 	return withProblem(refusal, casefile.Missing)
 }
 
-// refuseUnwanted refuses a command for an input that it must leave out.
+// refuseUnwanted returns the refusal for a command that includes the input name although it is not accepted.
 func (d *env) refuseUnwanted(reason i18n.Text, name string) error {
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, name), casefile.NotAccepted)
 }
 
-// refuseUnit refuses the choice of a unit, under the given key, that the command has no use for.
+// refuseUnit returns the refusal for a command that names a unit although none is needed. key is the name of the input
+// that holds the unit.
 func (d *env) refuseUnit(key string) error {
 	return blame(d.refuse(casefile.CodeNameTheUnit, textNoUnit), key, casefile.NotAccepted)
 }
 
-// refuseAmount refuses an amount for a timer that the command cannot extend.
+// refuseAmount returns the refusal for a command that asks to extend the named timer but may not.
 func (d *env) refuseAmount(reason i18n.Text, timer string) error {
 	return blame(d.refuse(casefile.CodeTimer, reason, timer), casefile.ExtendPrefix+timer, casefile.NotAccepted)
 }
 
-// refuseAtMost refuses a move that was made as often as allowed.
+// refuseAtMost returns the refusal for a transition that has already been made as often as its at_most allows.
 func (d *env) refuseAtMost(trans *procedure.Transition, reason i18n.Text) error {
 	return withArg(d.refuse(casefile.CodeAtMost, reason), "limit", strconv.Itoa(trans.AtMost))
 }
 
-// refuseWithNames is refuse for a reason that mentions officers.
+// refuseWithNames is like refuse, but for a message that mentions officers. The decider knows only their IDs, so the
+// refusal's Reason shows those. The function that builds the message is kept in BuildReason, so that a caller can
+// rebuild it with display names.
 func (d *env) refuseWithNames(code casefile.Code, reason casefile.ReasonFunc, names ...string) error {
 	err := d.refuse(code, reason(func(officer string) string { return officer }), names...)
 	asRefusal(err).BuildReason = reason
 	return err
 }
 
-// listAllowed adds to a refusal what the actor may do instead. The actor Engine means anybody: it stands for a caller
-// who has no part in the case, such as an administrator who migrates it, and would be authorised for no option.
+// listAllowed fills in r.Allowed with the events that the actor may use instead of the refused command, and adds their
+// titles to r.Titles.
+//
+// If the actor is journal.Engine, it lists the events that anybody may use. That actor represents a caller who has no
+// role in the case, such as an administrator who migrates it.
 func (d *env) listAllowed(r *casefile.Refusal, now time.Time) {
 	var options []Option
 	if d.cmd.Actor == journal.Engine {
@@ -157,13 +174,13 @@ func (d *env) listAllowed(r *casefile.Refusal, now time.Time) {
 		sender := Command{Actor: d.cmd.Actor, For: d.cmd.For, IsUnwitnessed: d.cmd.IsUnwitnessed, Tasks: d.cmd.Tasks}
 		options = optionsFor(d.m, d.org, d.c, sender, now)
 	}
-	// A move that must wait for a period to run out, or a disabled command, would only lead to another refusal.
+	// Omit transitions that are blocked by a waiting period, and disabled events, because they would be refused too.
 	options = slices.DeleteFunc(options, func(o Option) bool { return o.Transition != nil && d.mustWait(o.Transition, now) })
 	options = slices.DeleteFunc(options, d.cmd.disables)
 
-	// After most refusals, the same event may still succeed with other input. These two are caused by the returns that
-	// the case has had and by the end of its district, so suggesting the event again would mislead. After CodeContinued
-	// nothing is left to suggest: it refuses an opening, which is the only option of a case that is not opened.
+	// After most refusals, the same event may succeed with different input, so it stays in the list. These two refusals
+	// do not depend on the input: the case has been sent back too often, or the district has been merged into another
+	// and opens no more cases.
 	isRefusedToEverybody := r.Code == casefile.CodeLoopPolicy || r.Code == casefile.CodeContinued
 	for _, option := range options {
 		if option.Event == r.Event && isRefusedToEverybody {
@@ -175,11 +192,11 @@ func (d *env) listAllowed(r *casefile.Refusal, now time.Time) {
 	slices.Sort(r.Allowed)
 }
 
-// titleOf returns the title of a field, a timer, a declared or extra document, or the needs for a reason and for lacks.
-// In a ruling it also knows the bounds of the period. Any other name is its own title.
+// titleOf returns the display title of a field, a document, a timer, or a built-in input such as the reason. Refusals
+// and forms use it. An unknown name is returned as its own title.
 func (d *env) titleOf(name string) i18n.Text {
-	// Outside a ruling, the names of its bounds may be those of the procedure's own fields. A decision that only fires
-	// timers has no command.
+	// The inputs "from" and "to" are built in only for a ruling (a head's decision on who is responsible for a period
+	// of delay). In other commands they may be the procedure's own fields. d.cmd is nil when only timers are fired.
 	isRuling := d.cmd != nil && d.cmd.Ruling != nil
 	switch {
 	case isRuling && name == casefile.RulingFrom:
@@ -213,7 +230,7 @@ func (d *env) titleOf(name string) i18n.Text {
 	return i18n.Verbatim(name)
 }
 
-// unitTitle returns the title of a unit, or its id if the unit does not exist.
+// unitTitle returns the display title of the unit id, or id itself if there is no such unit.
 func (d *env) unitTitle(id string) i18n.Text {
 	if u := d.view.Unit(id); u != nil {
 		return u.Title

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Titles of the form fields that no procedure declares.
+// Titles of the built-in form fields, which procedures do not declare.
 var (
 	labelReason      = i18n.T("Reason")
 	labelLacks       = i18n.T("Missing documents")
@@ -22,7 +22,7 @@ var (
 	labelVisit       = i18n.T("Step time limit")
 )
 
-// Fixed reasons. Those that take arguments follow as functions.
+// Messages that explain why a command is refused. Messages with arguments are built by the functions below.
 var (
 	textNotOpened        = i18n.T("the case was never opened; open it first")
 	textSuspended        = i18n.T("the case is suspended; resume it first")
@@ -41,7 +41,7 @@ var (
 	textNoneToErase      = i18n.T("there is no personal data with that name")
 )
 
-// Reasons for refusing a correction.
+// Messages that explain why a command is refused, mostly for corrections.
 var (
 	textMayNotCorrect  = i18n.T("only the unit that received the case, or the case's assignee, may ask for this correction")
 	textNothingPending = i18n.T("no correction is waiting to be confirmed")
@@ -102,8 +102,9 @@ func textEnded(m *procedure.Machine, c *casefile.Case) i18n.Text {
 	return i18n.T("the case has ended: %s; open a follow-up case if needed", casefile.StatusOf(m, c).Title)
 }
 
-// ContinuedReason returns the reason for CodeContinued with the given display names of
-// both districts. Decide itself knows only their ids.
+// ContinuedReason returns the message for [casefile.CodeContinued], which refuses a new case in a district that has
+// been merged into another. The parameters name the old district and its successor. [Decide] knows only their IDs, so a
+// caller can use this function to rebuild the message with their display names.
 func ContinuedReason(district, by i18n.Text) i18n.Text {
 	return i18n.T("«%s» is now part of «%s»; open new cases there", district, by)
 }
@@ -124,8 +125,9 @@ func textNoSuchTransition(m *procedure.Machine, c *casefile.Case, event string) 
 	return i18n.T("there is no action «%s» in the state «%s»", event, m.State(c.State).Title)
 }
 
-// textFinal says why the last move is final. The case does not remember which move that was, so the reason is
-// specific only if no move of the procedure forbids taking it back.
+// textFinal returns the message that explains why the last transition cannot be undone. The case does not record the
+// cause. If any transition of m sets NoTakeBack, that may be the cause, so the message is general. Otherwise the
+// message lists the other possible causes.
 func textFinal(m *procedure.Machine) i18n.Text {
 	forbidsTakeBack := func(trans *procedure.Transition) bool { return trans.NoTakeBack }
 	for _, state := range m.States {
@@ -136,7 +138,8 @@ func textFinal(m *procedure.Machine) i18n.Text {
 	return textBinding
 }
 
-// textNotYours says who may make a move. by is the move's list of roles and other actors.
+// textNotYours returns the message for an actor who may not make a transition. The message names those who may. The by
+// parameter lists them, as roles or as other parties such as the applicant.
 func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 	var titles []i18n.Text
 	for _, actor := range by {
@@ -157,7 +160,8 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 	return i18n.T("this person may not take this action; it can be taken by: %s", i18n.Join(titles, ", "))
 }
 
-// textSeparation names the earlier move, or the opening, that bars its maker from this one.
+// textSeparation returns the message for a transition that the separation of duties forbids, as when the drafter of a
+// decision tries to approve it. The earlier parameter is the person's previous action that bars them.
 func textSeparation(m *procedure.Machine, earlier casefile.Action) casefile.ReasonFunc {
 	title := m.Open.Title
 	if event := m.Event(earlier.Event); event != nil {
@@ -185,7 +189,8 @@ func textGivenTwice(what i18n.Text) i18n.Text {
 	return i18n.T("«%s» was given twice", what)
 }
 
-// textNoField says that a field does not exist. It suggests the name that was probably meant, or else lists them all.
+// textNoField returns the message for a command that names a field which m does not have. The message suggests a
+// similar name if there is one, and otherwise lists all the fields.
 func textNoField(m *procedure.Machine, name string) i18n.Text {
 	var fields []string
 	for _, field := range m.Fields {
@@ -200,8 +205,8 @@ func textNoField(m *procedure.Machine, name string) i18n.Text {
 	return i18n.T("%s; its fields are: %s", reason, strings.Join(fields, ", "))
 }
 
-// withNearest adds to a reason the known name of which name is most likely a typo, if there is one. It overwrites
-// known.
+// withNearest appends a "did you mean" hint to reason if name looks like a misspelling of one of the known names.
+// Otherwise it returns reason unchanged. It overwrites the elements of known.
 func withNearest(reason i18n.Text, name string, known []string) i18n.Text {
 	near := slices.DeleteFunc(known, func(k string) bool { return len(name) > 2*len(k) || !i18n.IsNear(name, k) })
 	if len(near) == 0 {
@@ -225,7 +230,8 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 }
 
 func textOutOfLimits(f *procedure.Field, fieldErr i18n.Text) i18n.Text {
-	// The fault may end with the field's help, which is a sentence. A reason has no full stop.
+	// fieldErr may end with the field's help text, which is a sentence. Remove its full stop, because refusal messages
+	// have none.
 	phrase := i18n.Compose(func(in func(i18n.Text) string) string { return strings.TrimSuffix(in(fieldErr), ".") })
 	return i18n.T("«%s» %s", f.Title, phrase)
 }
@@ -258,7 +264,8 @@ func textPromiseNotAfterDue(what i18n.Text, due string) i18n.Text {
 	return i18n.T("«%s» must be after the due date, %s; a result that is ready by then needs no apology", what, due)
 }
 
-// textBadAmount says how far a move may extend a timer. allowed is nil if it may not.
+// textBadAmount returns the message for an invalid extension of a timer. allowed is the largest extension that the
+// transition permits, or nil if the transition does not extend the timer.
 func textBadAmount(timer i18n.Text, allowed *procedure.Extension) i18n.Text {
 	if allowed == nil {
 		return i18n.T("this action does not extend the time limit «%s»", timer)

@@ -9,20 +9,27 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// The post needs an address, and an online result needs its file. Each is demanded only of a command that can bring it,
-// and never of a later hand-over, so a case that lacks one can still end.
+// This file checks that a case's result can be delivered in the way that the applicant chose. Delivery by post needs an
+// address, and online delivery needs the result's file. Each is required only of a command that can supply it, and
+// never when the result is handed over later, so that a case which lacks it can still end.
 
-// Recipient is what the personal values of a case say, before a command, about how its result can be sent.
+// Recipient describes how a case's result can be delivered to the applicant, as it stands before a command. The caller
+// passes it in [Command.Recipient], because these facts come from personal data, which is stored outside the journal.
 type Recipient struct {
-	// ResultBy is the value of [procedure.ResultBy], or "" if there is none or it was erased.
+	// ResultBy is the delivery method that the applicant chose in the field [procedure.ResultBy]. It is "" if the field
+	// is not set or was erased.
 	ResultBy string
-	// HasAddress reports that there is an address, which has not been erased.
+	// HasAddress means that the case has a postal address that has not been erased.
 	HasAddress bool
-	// MayDownload reports that files can be stored, and that the applicant would be given them.
+	// MayDownload means that the engine can store files, and that the applicant is allowed to download them.
 	MayDownload bool
 }
 
-// isSentBy reports whether the result is to be sent in a certain way once the command is accepted.
+// isSentBy reports whether the case's result will be delivered by the given method, such as by post or online. A method
+// chosen in the current command overrides the case's earlier choice. Online delivery counts only if the applicant can
+// download files.
+//
+// The delivery details come from Command.Recipient, so the result is false if that is nil.
 func (d *env) isSentBy(way string) bool {
 	recipient := d.cmd.Recipient
 	if recipient == nil || (way == procedure.ResultOnline && !recipient.MayDownload) {
@@ -36,7 +43,9 @@ func (d *env) isSentBy(way string) bool {
 	return recipient.ResultBy == way
 }
 
-// checkAddress refuses a command that chooses the post without an address, if its needs let it give one.
+// checkAddress refuses a command that chooses delivery of the result by post when neither the case nor the command has
+// an address. needs lists the inputs that the command accepts. The command is not refused if the actor has no way to
+// give an address with it.
 func (d *env) checkAddress(needs ...[]procedure.Need) error {
 	choosesPost := d.hasInput(procedure.ResultBy) && d.isSentBy(procedure.ResultByPost)
 	if !choosesPost || d.cmd.Recipient.HasAddress || d.hasInput(procedure.Address) {
@@ -50,10 +59,16 @@ func (d *env) checkAddress(needs ...[]procedure.Need) error {
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, procedure.Address), casefile.Missing)
 }
 
-// onlineDocument returns the document whose file a move must bring for the applicant to download, or "". That is the
-// signed result or refusal, or else the only document that the move takes with a result.
+// onlineDocument returns the name of the document whose file must be attached to a transition, so that the applicant
+// can download the office's decision. That is the signed decision (procedure.Signed), if the transition accepts it.
+// Otherwise, if the transition issues the result and accepts exactly one document, it is that document.
+//
+// It returns "" if no file is required. For example, the applicant did not choose online delivery, the transition
+// issues no decision, or it issues a file that the case already has.
 func (d *env) onlineDocument(way route) string {
-	isOwnRefusal := way.issues(procedure.Refusal) && d.c.Parent.Case == "" // that of a part is told by its parent
+	// A decision is the result or a refusal. A child case's refusal needs no file, because it reaches the applicant
+	// through the parent case.
+	isOwnRefusal := way.issues(procedure.Refusal) && d.c.Parent.Case == ""
 	isDecision := way.issues(procedure.Result) || isOwnRefusal
 	if !isDecision || d.cmd.Actor == journal.Applicant || !d.isSentBy(procedure.ResultOnline) {
 		return ""
@@ -79,13 +94,16 @@ func (d *env) onlineDocument(way route) string {
 	return ""
 }
 
-// keepsFile reports whether the case has a valid file of a document, which the command does not replace.
+// keepsFile reports whether the case already has a file for the named document, and that file stays valid after the
+// command. A file is no longer valid if the command replaces it, or if it was withdrawn so that an incorrect result
+// could be issued again.
 func (d *env) keepsFile(name string) bool {
 	held := journal.FindDocument(d.c.Documents, name)
 	return held != nil && held.Files != "" && !d.c.IsWithdrawn(d.m, name) && !d.hasInput(name)
 }
 
-// checkOnlineFile refuses a command that brings no file of a document, unless name is "".
+// checkOnlineFile refuses the command unless it attaches a file for the named document, which the applicant is to
+// download. If the name is "", no file is required.
 func (d *env) checkOnlineFile(name string) error {
 	given := journal.FindDocument(d.cmd.Documents, name)
 	hasFile := given != nil && given.Files != ""
@@ -97,8 +115,9 @@ func (d *env) checkOnlineFile(name string) error {
 	return withProblem(d.refuse(casefile.CodeNeeds, reason, name), casefile.Missing)
 }
 
-// checkCorrectedDelivery refuses a correction that would leave the post without an address, or a result that has been
-// issued online without its signed file.
+// checkCorrectedDelivery refuses a correction that would make the case's result impossible to deliver: by post without
+// an address or, once the result has been issued, online without the signed file. needs lists the inputs that the
+// correction accepts.
 func (d *env) checkCorrectedDelivery(needs []procedure.Need) error {
 	isAffected := d.hasInput(procedure.ResultBy) || d.hasInput(procedure.Signed)
 	isIssuedOnline := d.m.Settles(d.c.State) && d.isSentBy(procedure.ResultOnline)

@@ -10,10 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Two results with one number are usually a slip of the hand, but one decision may also cover several applicants. So a
-// number that is taken needs a reason, which every move that takes the number accepts without declaring it.
+// This file handles a result whose official number, such as a permit number, is already used by another case. That is
+// usually a typing mistake, but one decision may also cover several applicants. A duplicate number is therefore
+// accepted only with a reason. Every transition that takes the number accepts a reason, even if the procedure does not
+// declare it.
 
-// checkResultNumber refuses a draft whose number another case has, unless it gives a reason.
+// checkResultNumber refuses the entry draft if it gives the result an official number that another case already has
+// (see Command.NumberTakenBy). A duplicate is allowed if draft has a reason, because one decision may cover several
+// cases.
 func (d *env) checkResultNumber(draft *journal.Entry) error {
 	number := journal.FindFieldValue(draft.Data, procedure.ResultNumber)
 	isTaken := number != nil && d.cmd.NumberTakenBy != ""
@@ -27,7 +31,9 @@ func (d *env) checkResultNumber(draft *journal.Entry) error {
 	return withArg(d.refuse(casefile.CodeNumberTaken, reason, procedure.ResultNumber), "case", d.cmd.NumberTakenBy)
 }
 
-// addReasonForNumber adds the reason to the form of a move whose number is taken, unless the form has it already.
+// addReasonForNumber adds a reason field to the form of option if the result number that was entered is already used by
+// another case, because a duplicate number is accepted only with a reason. It does nothing if the form already has that
+// field.
 func (d *env) addReasonForNumber(option *Option, now time.Time) {
 	isTaken := d.cmd.NumberTakenBy != "" && d.hasInput(procedure.ResultNumber)
 	hasReason := slices.ContainsFunc(option.Fields, func(f Field) bool { return f.kind == reasonField })
@@ -36,6 +42,6 @@ func (d *env) addReasonForNumber(option *Option, now time.Time) {
 	}
 
 	field := d.needField(option.Transition, procedure.Need{Name: procedure.NeedReason}, now)
-	field.Need = Conditional // another number would need none
+	field.Need = Conditional // the actor can change the number instead
 	option.Fields = append(option.Fields, field)
 }

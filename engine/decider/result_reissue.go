@@ -7,11 +7,15 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// A reissue leaves the file and the number of the wrong result in the case, as a record of what was withdrawn. These
-// rules keep them from passing for those of the new result.
+// A reissue withdraws an incorrect result so that a new result can be issued. The old file and number stay in the case
+// as a record. This file prevents them from being used for the new result.
 
-// currentNeeds returns the needs of a move, or of one of its branches, as they apply to a case. A move that can issue
-// the result requires what a reissue has withdrawn, even if that is otherwise optional.
+// currentNeeds returns the inputs that trans asks for in case c. needs is the list that the procedure declares for the
+// transition or one of its branches. It is not modified.
+//
+// The two lists differ only after a reissue, which withdraws an incorrect result. A transition that can issue the new
+// result must replace the withdrawn documents and result number, so those inputs become required even if they are
+// declared optional.
 func currentNeeds(
 	m *procedure.Machine, c *casefile.Case, trans *procedure.Transition, needs []procedure.Need,
 ) []procedure.Need {

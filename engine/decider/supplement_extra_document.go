@@ -8,11 +8,15 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// An extra document is one that a supplement request names in free words. The journal knows it by its
-// number in the case and a commitment to the words. It is supplied like a declared document.
+// An extra document is a document that the procedure does not declare, and that an officer requests from the applicant
+// by describing it in free text. The journal identifies it by a sequence number within the case and a salted hash of
+// the description. The applicant supplies it like a declared document.
 
-// copyExtraDocuments copies the command's new extra documents into the draft. They must continue the numbers of
-// the case, and be among what the command asks for.
+// copyExtraDocuments copies the command's extra documents to the draft entry e. These are documents that the procedure
+// does not declare, and that an officer requests from the applicant in free text.
+//
+// Each must be named with the case's next free number, carry a hash of its description, and be listed among the
+// requested documents (Command.Lacks). Otherwise the command is refused.
 func (d *env) copyExtraDocuments(e *journal.Entry) error {
 	for i, extra := range d.cmd.ExtraDocuments {
 		hasNextNumber := extra.Name == journal.ExtraDocumentName(d.c.ExtraDocuments+i+1)
@@ -26,8 +30,9 @@ func (d *env) copyExtraDocuments(e *journal.Entry) error {
 	return nil
 }
 
-// takesExtraDocuments reports whether extra documents may be handed in with a move: the one that ends the wait for
-// them, or any that takes a document and leaves the case open.
+// takesExtraDocuments reports whether trans accepts the documents that an officer requested in free text ("extra"
+// documents, which the procedure does not declare). The case must be waiting for the applicant. Then trans accepts them
+// if it is the transition that follows the wait, or if it accepts a declared document and can leave the case open.
 func takesExtraDocuments(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) bool {
 	if c.ExtraDocuments == 0 || c.Wait != procedure.WaitsForApplicant || len(trans.Branches) == 0 {
 		return false
@@ -41,7 +46,8 @@ func takesExtraDocuments(m *procedure.Machine, c *casefile.Case, trans *procedur
 	return staysOpen && slices.ContainsFunc(m.Documents, isAccepted)
 }
 
-// acceptsInputOrExtra is AcceptsInput, except that name may also be an extra document of the case.
+// acceptsInputOrExtra reports whether a transition accepts the named input. Unlike trans.AcceptsInput, it also
+// recognises documents that the procedure does not declare, and that an officer requested in free text.
 func acceptsInputOrExtra(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition, name string) bool {
 	if trans.AcceptsInput(name) {
 		return true
@@ -49,18 +55,24 @@ func acceptsInputOrExtra(m *procedure.Machine, c *casefile.Case, trans *procedur
 	return c.HasExtraDocument(name) && takesExtraDocuments(m, c, trans)
 }
 
-// isSpared reports whether a move can do without a document that it needs. It can if the case has the document, has not
-// requested it again, and waits for extra documents: whoever brings those need not bring this one again.
+// isSpared reports whether a transition may omit the named document, which it normally requires.
+//
+// An officer can ask the applicant for documents that the procedure does not declare, by describing them in free text.
+// While the case waits for those, the applicant need not bring again a document that the case already has, unless it
+// was requested too.
 func (d *env) isSpared(name string) bool {
 	awaitsExtraDocuments := slices.ContainsFunc(d.c.Lacks, d.c.HasExtraDocument)
 	return awaitsExtraDocuments && !slices.Contains(d.c.Lacks, name) && journal.FindDocument(d.c.Documents, name) != nil
 }
 
-// SupplyTransition returns the move with which the applicant can submit all missing documents, or nil. The move's own needs
-// must require no other input. It prefers a move whose first branch keeps the state, so that the submission does not
-// itself move the case on. Failing that, it takes the first that leads on to an open state.
+// SupplyTransition returns the transition with which the applicant can submit all the documents that the case is
+// waiting for, or nil if there is none. The transition must require no other input. Inputs that only one of its
+// branches requires are not checked.
+//
+// It prefers a transition whose first branch stays in the current state, so that submitting does not itself advance the
+// case. Otherwise it returns the first transition that can lead to a non-final state.
 func SupplyTransition(m *procedure.Machine, c *casefile.Case) (found *procedure.Transition) {
-	// A suspended case can make no move. An ended case lacks nothing, because an ending clears Lacks.
+	// A suspended case cannot take documents. An ended case needs no check, because ending a case clears Lacks.
 	if len(c.Lacks) == 0 || c.Suspended() {
 		return nil
 	}
@@ -76,7 +88,7 @@ func SupplyTransition(m *procedure.Machine, c *casefile.Case) (found *procedure.
 		if trans.Branches[0].To == "" {
 			return trans
 		}
-		// A move that can only end the case, such as a withdrawal, is no way to submit documents.
+		// Skip a transition that can only end the case, such as a withdrawal.
 		if found == nil && m.NextOpenState(trans) != nil {
 			found = trans
 		}
@@ -84,8 +96,8 @@ func SupplyTransition(m *procedure.Machine, c *casefile.Case) (found *procedure.
 	return found
 }
 
-// takesJustWhatIsLacking reports whether a move accepts every document that the case waits for, and requires
-// nothing else.
+// takesJustWhatIsLacking reports whether trans accepts every document that c is waiting for (c.Lacks), and requires no
+// other input.
 func takesJustWhatIsLacking(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) bool {
 	for _, name := range c.Lacks {
 		if !acceptsInputOrExtra(m, c, trans, name) {

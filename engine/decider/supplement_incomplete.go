@@ -10,10 +10,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Two rules change what a move needs, beyond what its procedure declares. An applicant's supplement must be complete.
-// And an officer may record an application that lacks documents, which are then required before the case goes on.
+// This file has two rules that change the inputs which a transition requires:
+//
+//   - An applicant who supplies requested documents (a supplement) must supply all of them at once.
+//   - An officer may open a case although documents are missing (an incomplete opening). Those documents are then
+//     required before the case can advance.
 
-// needsOfCommand returns the needs of a move, or of one of its branches, for a command. It does not modify declared.
+// needsOfCommand returns the inputs, such as fields and documents, that a command takes when it makes a transition. It
+// starts from the list that the procedure declares for the transition or one of its branches, and does not modify that
+// list. The result differs in three situations:
+//
+//   - An officer opens a case with documents missing. The command must name those documents and give a reason, instead
+//     of attaching them.
+//   - A transition advances a case that was opened with documents missing. Those documents are now required.
+//   - The applicant supplies requested documents. All of them are required.
 func needsOfCommand(
 	m *procedure.Machine, c *casefile.Case, cmd *Command, trans *procedure.Transition, declared []procedure.Need,
 ) []procedure.Need {
@@ -32,8 +42,10 @@ func needsOfCommand(
 	return needs
 }
 
-// needsOfForm is needsOfCommand for the form of a move. An opening that could be incomplete offers to say so. A
-// supplement leaves out the optional documents, so that the applicant is asked for what is missing and nothing else.
+// needsOfForm returns the inputs to show in the form for trans. It makes two changes to the result of needsOfCommand.
+// If an officer may open the case with documents missing, the form gets an optional input that names those documents.
+// If the applicant is supplying requested documents, the form omits the optional documents, so that it asks only for
+// what is missing.
 func (d *env) needsOfForm(trans *procedure.Transition, declared []procedure.Need) []procedure.Need {
 	needs := needsOfCommand(d.m, d.c, d.cmd, trans, declared)
 
@@ -51,7 +63,8 @@ func (d *env) needsOfForm(trans *procedure.Transition, declared []procedure.Need
 	return slices.DeleteFunc(slices.Clone(needs), isUnasked)
 }
 
-// withRequired returns needs in which each of the names is present and required. It does not modify needs.
+// withRequired returns needs with each of names marked as required, appending those that are absent. It does not modify
+// needs.
 func withRequired(needs []procedure.Need, names ...string) []procedure.Need {
 	if len(names) == 0 {
 		return needs
@@ -69,8 +82,9 @@ func withRequired(needs []procedure.Need, names ...string) []procedure.Need {
 	return needs
 }
 
-// isSupplement reports whether a move takes a document that the case waits for, or is one with which the applicant may
-// end that wait and let the case go on. A withdrawal is none, whatever it takes.
+// isSupplement reports whether trans is a way to answer the office's request for missing documents. That is so if trans
+// accepts one of the requested documents, or ends the wait for them and continues the case. Automatic transitions and
+// withdrawals of the application never count.
 func isSupplement(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) bool {
 	if len(c.Lacks) == 0 || trans.Automatic() {
 		return false
@@ -88,29 +102,36 @@ func isSupplement(m *procedure.Machine, c *casefile.Case, trans *procedure.Trans
 	return endsWait || trans == m.SupplementTransition(m.State(c.State)) || slices.ContainsFunc(c.Lacks, takes)
 }
 
-// owedSinceOpening returns the documents that the opening lacked and that a move has to bring, whoever makes it. Only a
-// move that lets the case go on has to, so the desk can still take them in one by one, or end the case.
+// owedSinceOpening applies to a case that an officer opened with documents missing. It returns those of the documents
+// that must be supplied with the given transition, so that the case cannot advance without them.
+//
+// Only a manual transition that can lead to another open state requires them. A transition that stays in the state does
+// not, so an officer can accept the documents one at a time. Nor does a transition that only ends the case.
 func owedSinceOpening(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) []string {
 	lacked := c.Fold.LackedAtOpening
 	if len(lacked) == 0 || trans.Automatic() || m.NextOpenState(trans) == nil {
 		return nil
 	}
 
-	// A request that was taken back and made anew may have left one of them out, which does not waive it.
+	// c.Lacks holds the documents that the office is now requesting. Also require a document that is not among them, if
+	// it never arrived. The request may have been undone and made again without that document, which does not waive it.
 	if isSupplement(m, c, trans) {
 		neverCame := c.StillLacked(m)
 		isSettled := func(name string) bool { return !slices.Contains(c.Lacks, name) && !slices.Contains(neverCame, name) }
 		return slices.DeleteFunc(slices.Clone(lacked), isSettled)
 	}
 
-	// The request is a command of its own, so a crash may have come between the two.
+	// The documents have not been requested yet. The request is a separate command after the opening, so a crash may
+	// have prevented it.
 	if request := dueRequest(m, c); request != nil && request != trans {
 		return c.StillLacked(m)
 	}
 	return nil
 }
 
-// dueRequest returns the supplement request that has yet to follow an incomplete opening, or nil.
+// dueRequest returns the transition that asks the applicant for the documents which were missing when c was opened. It
+// returns nil if that request has already been made, if no such document is still missing, or if the current state has
+// no such transition.
 func dueRequest(m *procedure.Machine, c *casefile.Case) *procedure.Transition {
 	if len(c.Fold.LackedAtOpening) == 0 {
 		return nil
@@ -123,8 +144,9 @@ func dueRequest(m *procedure.Machine, c *casefile.Case) *procedure.Transition {
 	return request
 }
 
-// SupplementRequest returns the move with which an officer asks for missing documents in a state, with a reason, and
-// after which the case waits for them. It returns nil if there is none, or if state is nil.
+// SupplementRequest returns the transition of state with which an officer asks the applicant for missing documents.
+// Such a transition accepts a list of documents and a reason, issues the written request, and leads to a state that
+// waits for the applicant. The result is nil if state is nil or has no such transition.
 func SupplementRequest(m *procedure.Machine, state *procedure.State) *procedure.Transition {
 	if state == nil {
 		return nil
@@ -141,11 +163,14 @@ func SupplementRequest(m *procedure.Machine, state *procedure.State) *procedure.
 	return nil
 }
 
-// MayOpenIncomplete reports whether an officer's opening may name documents in Command.Lacks, with a reason, instead
-// of bringing them. It may if it can lead to a state that has a [SupplementRequest]. That request must be the next
-// command, and the officer may make it whoever holds the case.
+// MayOpenIncomplete reports whether an officer may open a case of m although required documents are missing. That is
+// possible if the opening can lead to a state that has a [SupplementRequest].
+//
+// The officer lists the missing documents in [Command.Lacks] and gives a reason. The next command must be the request
+// for those documents. The same officer may make that request, even if the case is now assigned to somebody else.
 func MayOpenIncomplete(m *procedure.Machine) bool {
-	if m.Open.AcceptsInput(procedure.NeedLacks) { // the procedure has its own meaning for it
+	// the procedure's opening already takes a list of missing documents, for its own purpose
+	if m.Open.AcceptsInput(procedure.NeedLacks) {
 		return false
 	}
 	return slices.ContainsFunc(m.Open.Branches, func(b procedure.Branch) bool {
@@ -153,18 +178,24 @@ func MayOpenIncomplete(m *procedure.Machine) bool {
 	})
 }
 
-// isIncompleteOpening reports whether a command is an officer's opening that names documents which it lacks.
+// isIncompleteOpening reports whether cmd is an officer's command to open c with some documents listed as missing. See
+// [MayOpenIncomplete].
 func isIncompleteOpening(m *procedure.Machine, c *casefile.Case, cmd *Command) bool {
 	return len(cmd.Lacks) > 0 && mayNameLacks(m, c, cmd)
 }
 
-// mayNameLacks reports whether a command is an officer's opening of a procedure that [MayOpenIncomplete].
+// mayNameLacks reports whether the command may open a case while listing required documents as missing (Command.Lacks).
+// The case must not have been opened yet, the actor must be an officer, and the procedure must allow it; see
+// [MayOpenIncomplete].
 func mayNameLacks(m *procedure.Machine, c *casefile.Case, cmd *Command) bool {
-	byOfficer := journal.IsOfficer(cmd.Actor) || cmd.Actor == journal.Engine // in a form, Engine stands for anybody
+	// When forms are listed, the actor Engine stands for any actor.
+	byOfficer := journal.IsOfficer(cmd.Actor) || cmd.Actor == journal.Engine
 	return !c.Started() && byOfficer && MayOpenIncomplete(m)
 }
 
-// checkLackedAtOpening checks that an incomplete opening names only documents which it takes and does not bring.
+// checkLackedAtOpening validates the list of missing documents when an officer opens a case without them. Each must be
+// a document that the opening accepts, and must not also be attached to the command. Documents described in free text
+// are not allowed. Any other command passes.
 func (d *env) checkLackedAtOpening() error {
 	if !isIncompleteOpening(d.m, d.c, d.cmd) {
 		return nil
@@ -185,7 +216,9 @@ func (d *env) checkLackedAtOpening() error {
 	return nil
 }
 
-// checkRequestFollows refuses an incomplete opening if the next state has no supplement request.
+// checkRequestFollows refuses to open a case with documents missing if the office could not then ask the applicant for
+// them. The to parameter is the case's first state, which must have a transition for that request. Any other command
+// passes.
 func (d *env) checkRequestFollows(to *procedure.State) error {
 	if isIncompleteOpening(d.m, d.c, d.cmd) && SupplementRequest(d.m, to) == nil {
 		return d.refuseNotNeeded(procedure.NeedLacks)
@@ -193,14 +226,17 @@ func (d *env) checkRequestFollows(to *procedure.State) error {
 	return nil
 }
 
-// completesOpening reports whether a move is the request that follows an incomplete opening, and is made by the officer
-// who opened the case.
+// completesOpening reports whether the actor opened the case with documents missing, and trans is the outstanding
+// request that asks the applicant for them.
 func (d *env) completesOpening(trans *procedure.Transition) bool {
 	return dueRequest(d.m, d.c) == trans && slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor})
 }
 
-// authoriseTransition checks that the actor may make a declared move, and returns whom they act for. At the counter, an
-// incomplete opening and its request are one act, although the opening may have handed the case to somebody else.
+// authoriseTransition returns an error if the actor may not make trans. whom is the person on whose behalf the actor
+// acts, or "".
+//
+// An officer who opened a case with documents missing may always make the request for them that follows, even if the
+// opening assigned the case to somebody else. At the counter, the two commands are a single act.
 func (d *env) authoriseTransition(trans *procedure.Transition, now time.Time) (whom string, err error) {
 	whom, err = d.authorise(trans.By, now)
 	if err == nil {
@@ -212,8 +248,12 @@ func (d *env) authoriseTransition(trans *procedure.Transition, now time.Time) (w
 	return "", err
 }
 
-// unitOfOpener returns the unit that is to wait for the documents of an incomplete opening, if the next role has not
-// held the case yet: that of the officer who has received it. Nobody could name one. It returns "" for any other move.
+// unitOfOpener chooses the unit that will wait for the applicant's documents, after an officer has opened a case
+// without them. The request for the documents follows the opening at once, so the officer has no chance to name a unit.
+// Among the units that have the next state's role, the officer's own unit is preferred.
+//
+// It returns "" if the transition is not that request, or if a unit has already had the case in that role. The usual
+// rules then choose the unit.
 func (d *env) unitOfOpener(way route) string {
 	role := way.to.Owner
 	if !d.completesOpening(way.transition) || d.c.Fold.LastUnit(role) != "" {
@@ -229,5 +269,5 @@ func (d *env) unitOfOpener(way route) string {
 	if len(bound) == 0 {
 		return ""
 	}
-	return bound[0] // the officer is at the desk of another district
+	return bound[0] // the officer is in none of these units, as when working at another district's counter
 }

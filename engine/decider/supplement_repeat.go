@@ -14,11 +14,15 @@ import (
 // of a demand that was not met.
 //
 //   - A case allows one repeated request, which must come before the office moves the case to another state.
-//   - Documents that the desk took in cannot be requested again, because an officer could have checked them.
-//   - The repeated request stops the timers like any other. So that the office gains no time unseen, the applicant's
-//     later moves no longer confirm a missed first promise; see [casefile.OriginalDueLedger].
+//   - Documents that an officer accepted at the counter cannot be requested again, because the officer could have
+//     checked them.
+//   - A repeated request affects the timers like any other request. To keep that gain of time visible, the applicant's
+//     later transitions no longer count as confirming a postponement of the original due date; see
+//     [casefile.OriginalDueLedger].
 
-// mayOnlyRepeat reports whether a move has reached its at_most, but can still repeat a request for documents.
+// mayOnlyRepeat reports whether trans is a request for documents that has been made as often as its at_most allows, but
+// may be made once more. This exception covers only documents that the applicant has just sent online, because a file
+// may turn out to be unreadable.
 func mayOnlyRepeat(c *casefile.Case, trans *procedure.Transition) bool {
 	if len(c.Fold.Uploaded) == 0 || !hasReachedAtMost(c, trans) {
 		return false
@@ -26,8 +30,9 @@ func mayOnlyRepeat(c *casefile.Case, trans *procedure.Transition) bool {
 	return trans.MayIssue(procedure.SupplementRequest) && trans.AcceptsInput(procedure.NeedLacks)
 }
 
-// checkRepeatedRequest refuses a move beyond its at_most, unless its route requests only documents that may be
-// requested again.
+// checkRepeatedRequest checks a request for documents that has already been made as often as its at_most allows. It
+// refuses the command unless it asks only for documents that the applicant has just sent online, which may have been
+// unreadable. Any other transition passes.
 func (d *env) checkRepeatedRequest(way route) error {
 	if !mayOnlyRepeat(d.c, way.transition) {
 		return nil

@@ -11,14 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// takesStatedSupply reports whether a move may state when the applicant came. It must be able to end the wait for
-// them: it leads on to an open state, or it stays and takes a requested document.
+// takesStatedSupply reports whether the actor may state, with this transition, an earlier time at which the applicant
+// actually came (Command.Stated). An officer needs this to record a visit after the fact.
+//
+// The case must be waiting for the applicant, and the transition must be able to end that wait. It must either lead to
+// a non-final state, or stay in the state and accept a requested document.
 func (d *env) takesStatedSupply(trans *procedure.Transition) bool {
 	if d.c.Wait != procedure.WaitsForApplicant {
 		return false
 	}
 
-	// Only an officer can attest when the applicant came. In a list of options, the actor Engine means anybody.
+	// Only an officer can attest when the applicant came. In a list of options, the actor Engine means any actor.
 	if !journal.IsOfficer(d.cmd.Actor) && d.cmd.Actor != journal.Engine {
 		return false
 	}
@@ -26,22 +29,26 @@ func (d *env) takesStatedSupply(trans *procedure.Transition) bool {
 		return true
 	}
 
-	// Of the remaining moves, only one that stays in the wait can qualify. It would make the holder owe work from the
-	// stated time, which is unfair if the documents were at the desk of another district.
+	// The transition leads to no other open state, so it can end the wait only by bringing the last document. The
+	// assignee then becomes responsible from the stated time. That would be unfair if the documents were handed in at
+	// another district's counter.
 	if d.isByOtherDesk() {
 		return false
 	}
-	// Documents end a wait by themselves only if the case stays in it, is not suspended, and has one move to go on with.
+	// The last document ends the wait only if the transition stays in the state and does not suspend the case. The
+	// state must also have exactly one transition that continues the case; see awaitsApplicant.
 	if trans.Suspends != nil || !awaitsApplicant(d.m, d.c) || !staysInState(trans) {
 		return false
 	}
 	return slices.ContainsFunc(d.c.Lacks, func(name string) bool { return acceptsInputOrExtra(d.m, d.c, trans, name) })
 }
 
-// isByOtherDesk reports whether a move is made at the desk of another district, whose officers act as "district:id".
+// isByOtherDesk reports whether the actor is an officer of another district, who serves the applicant at that
+// district's counter. Such an actor has the form "district:id".
 func (d *env) isByOtherDesk() bool { return strings.Contains(d.cmd.Actor, ":") }
 
-// supplyField returns the optional field in which an officer states when the applicant came.
+// supplyField returns the optional form field in which an officer enters when the applicant actually came. The time
+// must lie between the start of the wait for the applicant and now.
 func (d *env) supplyField(now time.Time) Field {
 	from, _ := d.supplyBounds(d.c, now)
 	field := d.statedField(labelCameAt, from, now)
@@ -49,7 +56,9 @@ func (d *env) supplyField(now time.Time) Field {
 	return field
 }
 
-// checkStatedSupply checks the time at which the command says that the applicant came, if it states one.
+// checkStatedSupply validates Command.Stated, the optional time at which an officer says that the applicant actually
+// came. It refuses the command if trans does not accept such a time, or if the time is before the case began to wait
+// for the applicant or after now.
 func (d *env) checkStatedSupply(trans *procedure.Transition, now time.Time) error {
 	stated := d.cmd.Stated
 	if stated.IsZero() {
@@ -66,31 +75,36 @@ func (d *env) checkStatedSupply(trans *procedure.Transition, now time.Time) erro
 	return nil
 }
 
-// stateSupply records the time at which the command says that the applicant came as the gap of the move. The
-// timers then resume or restart at that time. No head confirms it, because it gains the office no time.
+// stateSupply handles a visit of the applicant that an officer records after the fact. If the command states when the
+// applicant actually came (Command.Stated), it records that time in e.Gap. The timers then resume or restart from that
+// earlier time. Unlike a correction, this needs no confirmation by a head, because it gives the office no extra time.
+//
+// The to parameter is the next state, or nil if the case stays in its state.
 func (d *env) stateSupply(e *journal.Entry, to *procedure.State) error {
 	stated := d.cmd.Stated
-	if stated.IsZero() { // stating the time is optional
+	if stated.IsZero() {
 		return nil
 	}
 
 	e.Gap = journal.Gap{From: stated, To: e.At}
 	if staysInWait := to == nil; staysInWait {
-		// This gap needs no holder. Once the move is accepted, a Supplied entry follows it, and makes the holder owe
-		// work from the stated time.
+		// Leave the gap without an assignee. A Supplied entry will follow this one, and make the assignee responsible
+		// from the stated time.
 		return d.checkCompletesSupply()
 	}
 
-	// The holder is charged with the time from the applicant's coming to this move. But if the applicant came to
-	// another district's desk, nobody in this district could have entered it sooner.
+	// Charge the delay in recording the visit to the assignee, unless the applicant came to another district's counter.
+	// Then nobody in this district could have recorded it sooner.
 	if !d.isByOtherDesk() {
 		e.Gap.Assignee = d.c.Assignee
 	}
 	return nil
 }
 
-// checkCompletesSupply refuses the stated time of a staying move, unless the move brings the last of the requested
-// documents and so ends the wait.
+// checkCompletesSupply refuses the command unless it brings all the remaining requested documents.
+//
+// It is called when an officer states when the applicant came, with a transition that stays in the waiting state. Such
+// a time is accepted only if the visit ended the wait.
 func (d *env) checkCompletesSupply() error {
 	isMissing := func(name string) bool { return !d.hasInput(name) }
 	if !d.c.Fold.AwaitsDocuments || !awaitsApplicant(d.m, d.c) || slices.ContainsFunc(d.c.Lacks, isMissing) {

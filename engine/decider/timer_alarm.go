@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// rank orders the alarms of one instant. Ties are broken by name.
+// rank is the kind of an alarm. Of two alarms at the same instant, the one with the lower rank fires first.
 type rank uint8
 
 const (
@@ -23,28 +23,32 @@ const (
 	rankWarning
 )
 
-// alarm is something that happens by itself at an instant. No entry can be dated before
-// the previous one, so an alarm that is discovered late (a child's end delivered late, a
-// date moved into the past) is written at the last entry's instant, with its own as
+// alarm is a scheduled event that happens to a case without a command, such as a timer's expiry, a warning or an
+// automatic transition. Alarms are not stored: nextAlarm computes them from the case, and fire turns an alarm into a
+// journal entry.
+//
+// An alarm may be discovered late, for example when the news that a child case ended is delayed. Entries must be in
+// time order, so the alarm's entry then gets the time of the previous entry, and the alarm's own time goes in
 // Entry.Effective.
 type alarm struct {
 	at    time.Time
 	rank  rank
-	name  string // timer, visit or event
+	name  string // the name of the timer or of the event
 	timer *sla.Timer
-	// isPromise means that an expiry or a warning is about the timer's promised date.
+	// isPromise means that the expiry or warning concerns the date promised in an apology for a delay, and not the due
+	// date.
 	isPromise bool
-	// For a warning: its index in the procedure's list, and whether it comes after the due.
+	// For a warning: its index in the procedure's list of warnings, and whether it comes after the due date.
 	warningIndex int
 	isReminder   bool
-	// For a move: the move, the child whose end triggers it, and whether the parent's end
-	// does.
+	// For an automatic transition: the transition, the child case whose ending triggers it (if any), and whether the
+	// parent case triggers it.
 	transition *procedure.Transition
 	child      *casefile.Child
 	byParent   bool
 }
 
-// before reports whether a happens before b.
+// before reports whether a fires before b. Alarms are ordered by time, then rank, then name.
 func (a *alarm) before(b *alarm) bool {
 	if c := a.at.Compare(b.at); c != 0 {
 		return c < 0
@@ -55,8 +59,11 @@ func (a *alarm) before(b *alarm) bool {
 	return a.name < b.name
 }
 
-// nextAlarm returns the earliest alarm. Its rank is rankNone if there is none. Callers that check a migration or the
-// taking back of a move clear withWarnings, because a warning, a reminder or a broken promise makes nobody late.
+// nextAlarm returns the next event that will happen to the case without a command, such as an expiry or an automatic
+// transition. The result's rank is rankNone if there is no such event.
+//
+// If withWarnings is false, it ignores warnings, reminders and the date promised in an apology, because those make
+// nobody late. Callers use that to check whether a migration or the undoing of a transition is safe.
 func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	first := alarm{}
 	if !d.c.Started() || d.c.Ended() {
@@ -88,24 +95,24 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 		}
 	}
 
-	// A suspended case makes no automatic move, but it may resume by itself.
+	// A suspended case makes no automatic transitions, but it may resume automatically.
 	if d.c.Suspended() {
-		// Notified means that the parent has ended or no longer needs this request. That parent may never resume it,
-		// and the request must run in order to end.
+		// Resume a child case that was suspended with its parent, if the parent has ended or no longer needs it
+		// (Notified). That parent may never resume the child, and the child cannot end while it is suspended.
 		if d.c.IsSuspendedByParent() && d.c.Notified {
 			d.offer(&first, alarm{at: d.c.Fold.NotBefore, rank: rankResume, name: journal.EventResume})
 		}
-		// A suspension with a due time ends then, unless it is prolonged: this request had suspended itself before its
-		// parent was suspended too, and so cannot resume before the parent does.
+		// A suspension with a time limit ends at that limit. The exception is a child case whose parent has since been
+		// suspended too: the child cannot resume before the parent does.
 		if due := d.c.Suspension.Due; !due.IsZero() && !d.c.IsSuspensionProlonged() {
 			d.offer(&first, alarm{at: due.Add(calendar.Tick), rank: rankResume, name: journal.EventResume})
 		}
 		return first, nil
 	}
 
-	// The wait ends with the last requested document, and not when an officer notices it. That needs exactly one move
-	// with which the case then continues; with none or several, it is not known what follows the wait. Supplied is set
-	// once an entry has recorded the end of the wait, so that it is not recorded twice.
+	// A wait for documents ends when the last document arrives, and not when an officer notices it. This requires
+	// exactly one transition that continues the case, because otherwise the next state is unknown. Supplied is set once
+	// the end of the wait has been recorded.
 	hasAllDocuments := d.c.Fold.AwaitsDocuments && len(d.c.Lacks) == 0
 	if hasAllDocuments && !d.c.Supplied && d.m.SupplementTransition(state) != nil {
 		d.offer(&first, alarm{at: d.c.Fold.NotBefore, rank: rankSupplied})
@@ -117,8 +124,9 @@ func (d *decider) nextAlarm(withWarnings bool) (alarm, error) {
 	return first, nil
 }
 
-// offer replaces first by a if a is earlier. No alarm takes effect before
-// FoldState.NotBefore.
+// offer keeps the earliest of several alarms in *first. It stores the given alarm there if it fires earlier, or if
+// *first is empty. Before comparing, it postpones the alarm to Fold.NotBefore, the earliest time at which an alarm of
+// the case may take effect.
 func (d *env) offer(first *alarm, a alarm) {
 	a.at = calendar.Later(a.at, d.c.Fold.NotBefore)
 	if first.rank == rankNone || a.before(first) {
@@ -126,12 +134,14 @@ func (d *env) offer(first *alarm, a alarm) {
 	}
 }
 
-// rankOfAlarm places the alarms of a timer among those of its case.
+// rankOfAlarm maps each kind of alarm in package sla to its rank.
 var rankOfAlarm = [...]rank{sla.Expiry: rankExpiry, sla.MissedTarget: rankTarget, sla.Warn: rankWarning}
 
-// offerTimerAlarms offers the next alarm of an active timer.
+// offerTimerAlarms finds the next event of an active timer: its expiry, the passing of its target (the district's own
+// earlier deadline), or a warning that has not been given yet. It stores that alarm in *first, unless *first holds an
+// alarm that fires sooner.
 func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Warning) error {
-	if t.Paused() && t.Due.IsZero() && !d.isEdition4() { // there is no date to warn of until the timer resumes
+	if t.Paused() && t.Due.IsZero() && !d.isEdition4() { // there is no due date to warn about until the timer resumes
 		warnings = nil
 	}
 
@@ -155,12 +165,13 @@ func (d *decider) offerTimerAlarms(first *alarm, t *sla.Timer, warnings []sla.Wa
 	return nil
 }
 
-// offerTransitionAlarms offers the automatic moves of the current state, and those that the parent's end or another
-// office's answer calls for.
+// offerTransitionAlarms finds the earliest automatic transition that is pending in state, the case's current state. It
+// stores that alarm in *first, unless *first holds an earlier alarm. A transition can be triggered by a timeout, the
+// arrival of documents, the end of child cases or of the parent case, or another office's answer.
 func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) error {
 	asSoonAsPossible := d.c.Fold.NotBefore
-	// The event is set if the parent has ended or no longer needs this case, and the state has a move for that.
-	// Entering another state clears it, so the current state has the move.
+	// ParentTransition is set if the parent has ended or no longer needs this case, and the state has a transition for
+	// that situation. Entering another state clears it, so the lookup cannot fail.
 	if event := d.c.Fold.ParentTransition; event != "" {
 		transition := state.Transition(event)
 		d.offer(first, alarm{at: asSoonAsPossible, rank: rankTransition, name: event, transition: transition, byParent: true})
@@ -173,7 +184,7 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 			continue
 		}
 
-		// The time stays zero if the move is not pending.
+		// a.at stays zero if the transition is not pending.
 		a := alarm{rank: rankTransition, name: trans.Event, transition: trans}
 		switch trans.After.Kind {
 		case procedure.TriggerAnyChild:
@@ -181,8 +192,8 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 		case procedure.TriggerAllChildren:
 			a.at, a.child = d.allChildrenEndedAt(state, trans)
 		case procedure.TriggerSupplied:
-			// Supplied stays set until the state changes or a new wait begins, so a move that stayed or was not taken
-			// would otherwise be offered again and again.
+			// Supplied stays set until the state changes or a new wait begins. Check isUsed, because otherwise a
+			// transition that stayed in the state or was skipped would fire forever.
 			if d.c.Supplied && !d.isUsed(trans.Event, "", time.Time{}) {
 				a.at = asSoonAsPossible
 			}
@@ -192,7 +203,7 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 				return err
 			}
 			a.at = d.afterTimeToAnswer(timeout)
-		default: // the expiry of the visit or of a declared timer
+		default: // triggered by the expiry of the step timer or a declared timer
 			a.at = d.afterTimeToAnswer(d.afterExpiry(trans))
 		}
 
@@ -203,11 +214,16 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	return nil
 }
 
-// answerWithin is how long an office has to answer a request that it has reopened, before a timeout applies again.
+// answerWithin is the time that an office has to answer a request (a child case) after reopening it, before a timeout
+// can apply again.
 var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 
-// afterTimeToAnswer postpones a timeout, unless it is zero, until the office that has reopened a request could
-// answer it. Its answer may have been lost in a restore, or cut off by a closure that was entered late.
+// afterTimeToAnswer postpones a timeout of a child case that asks an office for an answer, if that office has reopened
+// the child case. The office gets at least one working day (answerWithin) from the reopening. It may reopen the case
+// because its answer was lost in a database restore, or because an office closure, such as for a storm, was recorded
+// late.
+//
+// If there was no such reopening, or if timeout is zero, it returns timeout unchanged.
 func (d *env) afterTimeToAnswer(timeout time.Time) time.Time {
 	reopened := d.c.Fold.RequestReopened
 	if timeout.IsZero() || reopened.IsZero() {
@@ -215,14 +231,18 @@ func (d *env) afterTimeToAnswer(timeout time.Time) time.Time {
 	}
 
 	due, _, err := d.cal.Due(answerWithin, reopened, nil)
-	if err != nil { // the calendar ends sooner
+	if err != nil { // that day is beyond the end of the calendar
 		return time.Time{}
 	}
 	return calendar.Later(timeout, due.Add(calendar.Tick))
 }
 
-// isUsed reports whether an automatic move was used up in this visit for the given child
-// and due date. Both are zero for a move that does not depend on them.
+// isUsed reports whether an automatic transition has already been made or skipped since the case entered its current
+// state. The event parameter is the transition's name.
+//
+// A transition that a child case triggers can fire once for each child, and the child parameter is that child's ID.
+// Likewise, a transition that an expiry triggers can fire once for each due date, which is given in due. For other
+// transitions, both parameters are zero.
 func (d *env) isUsed(event, child string, due time.Time) bool {
 	for _, used := range d.c.Fold.UsedTransitions {
 		if used.Event == event && used.Child == child && used.Due.Equal(due) {
@@ -232,13 +252,18 @@ func (d *env) isUsed(event, child string, due time.Time) bool {
 	return false
 }
 
-// nextEndedChild returns the first child whose answer counts, and whose end arrived during this visit and has not yet
-// triggered the move. It also returns when that child ended.
+// nextEndedChild serves an automatic transition that fires each time a child case ends. The event parameter names the
+// transition. It returns the first child that has not triggered the transition yet, and the time at which that child
+// ended. If there is none, it returns the zero time and nil.
+//
+// A child counts only if its ending was recorded during the current state, and the case uses its answer.
 func (d *env) nextEndedChild(event string) (time.Time, *casefile.Child) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
 		endedInThisVisit := child.EndedSeq > d.c.Fold.VisitSeq
-		mayTrigger := !child.IsSteps && !child.IsAdvisory() // an office that an officer chose never carries the case
+		// The transition is never triggered by an opinion that the procedure does not declare, or by an office that
+		// performs a step for this case.
+		mayTrigger := !child.IsSteps && !child.IsAdvisory()
 		if endedInThisVisit && mayTrigger && d.takesAnswerOf(child) && !d.isUsed(event, child.ID, time.Time{}) {
 			return child.EndedAt, child
 		}
@@ -246,26 +271,30 @@ func (d *env) nextEndedChild(event string) (time.Time, *casefile.Child) {
 	return time.Time{}, nil
 }
 
-// allChildrenEndedAt returns when the last child whose answer counts ended, but no time before fold.NotBefore. It
-// returns zero if an awaited child is open, the move relies on a current child whose answer is in doubt, or the move is
-// used up. If children that were reopened, or requested after the visit began, have given answers that count, use is
-// tracked for the last of those children, which is returned too.
+// allChildrenEndedAt returns the due time of an automatic transition that waits for all child cases to end. That is
+// when the last relevant child ended, but not before Fold.NotBefore, the earliest time for any alarm of the case. The
+// time is zero if the case is still waiting for a child, or if the transition has already fired.
+//
+// A new answer lets the transition fire again. An answer is new if its child was reopened, or was requested after the
+// case entered the state. The endedAgain result is the latest such child, or nil.
 func (d *env) allChildrenEndedAt(
 	state *procedure.State, trans *procedure.Transition,
 ) (last time.Time, endedAgain *casefile.Child) {
-	// If the children ended before this visit began, or there are none, the move is due as soon as possible.
+	// If the children ended before the case entered this state, or there are none, the transition is due at once.
 	last = d.c.Fold.NotBefore
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		// Nobody waits for mere advice, a request that is not current, or the steps of an earlier visit. An answer
-		// is in doubt if it was undone after this case had acted on it. A move that depends on it waits until a head has
-		// decided whether to roll this case back.
+		// Keep waiting for an open child only if the case still wants its answer. It does not if, for example, a newer
+		// request has replaced the child; see Heeds.
+		//
+		// Also wait if a child was reopened after this case had acted on its answer, and the transition may depend on
+		// that answer. A head must first decide whether to roll this case back.
 		awaitsHead := child.IsRollbackPending() && reliesOn(state, trans, child)
 		if d.c.Heeds(child) && (d.c.IsOpenRequest(child) || awaitsHead) {
 			return time.Time{}, nil
 		}
-		// A request without an answer that counts does not affect the time of the move. An answer in doubt does not
-		// count, nor does one for which the head has declined to roll this case back.
+		// Skip children whose answers do not count. One example is a child that was reopened after this case had acted
+		// on its answer, unless a head has rolled this case back.
 		if child.Open() || !d.takesAnswerOf(child) {
 			continue
 		}
@@ -277,7 +306,7 @@ func (d *env) allChildrenEndedAt(
 		}
 	}
 
-	// A move that was used up on the first answers gets another chance with a new one.
+	// A firing for a new answer is recorded under that child's ID, so the first firing does not prevent it.
 	usedFor := ""
 	if endedAgain != nil {
 		usedFor = endedAgain.ID
@@ -288,8 +317,9 @@ func (d *env) allChildrenEndedAt(
 	return last, endedAgain
 }
 
-// afterExpiry returns the instant 1 microsecond after the due that triggers the move,
-// once for each due, or zero.
+// afterExpiry returns when trans, an automatic transition that is triggered by a timer's expiry, is due: one
+// microsecond after the timer's due time. It returns the zero time if the timer is inactive or has no due time, or if
+// trans has already fired for that due time.
 func (d *env) afterExpiry(trans *procedure.Transition) time.Time {
 	t := d.triggerTimer(trans)
 	if t == nil || !t.Active || t.Due.IsZero() || d.isUsed(trans.Event, "", t.Due) {
@@ -298,8 +328,9 @@ func (d *env) afterExpiry(trans *procedure.Transition) time.Time {
 	return t.Due.Add(calendar.Tick)
 }
 
-// afterLimit returns the instant 1 microsecond after the move's own limit is due, or
-// zero. The limit is counted with the visit's start and pauses.
+// afterLimit returns when trans, an automatic transition with its own time limit (such as "after 5 working days"), is
+// due: one microsecond after the limit runs out. The limit is counted from the start of the current step, excluding the
+// step's pauses. The result is zero if trans has already fired, or if the limit has no due time.
 func (d *decider) afterLimit(trans *procedure.Transition) (time.Time, error) {
 	if d.isUsed(trans.Event, "", time.Time{}) {
 		return time.Time{}, nil
@@ -315,7 +346,8 @@ func (d *decider) afterLimit(trans *procedure.Transition) (time.Time, error) {
 	return due.Add(calendar.Tick), nil
 }
 
-// triggerTimer returns the timer whose expiry triggers the move, or nil.
+// triggerTimer returns the timer whose expiry triggers trans. It returns nil if trans is not triggered by an expiry, or
+// if the timer has never started.
 func (d *env) triggerTimer(trans *procedure.Transition) *sla.Timer {
 	switch {
 	case !trans.Automatic():

@@ -9,10 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// draftTimer returns a copy of the named timer with the draft's changes so far applied.
-// The copy is valid until the next call.
+// draftTimer returns a copy of the named timer with the changes in e applied. e is the draft of an entry, which has not
+// been applied to the case yet. Modifying the copy does not affect the case. The copy is valid only until the next call
+// of draftTimer.
 func (d *decider) draftTimer(e *journal.Entry, name string) *sla.Timer {
-	// The copy and its pauses reuse the decider's memory, so that a decision does not allocate for them.
+	// Reuse d.scratch and its Pauses slice, to avoid allocating.
 	timer := &d.scratch
 	pauses := timer.Pauses[:0]
 	*timer = sla.Timer{}
@@ -31,7 +32,9 @@ func (d *decider) draftTimer(e *journal.Entry, name string) *sla.Timer {
 	return timer
 }
 
-// activeTimers returns the names of the step's timer and of the active declared timers, periods included.
+// activeTimers returns the name of the current step's timer, followed by the names of the procedure's declared timers
+// that have started and not stopped. That includes paused timers, and timers that only measure a period and set no
+// deadline.
 func (d *env) activeTimers() []string {
 	names := []string{sla.StepTimer}
 	for timer := range d.c.TimersAndPeriods {
@@ -42,7 +45,8 @@ func (d *env) activeTimers() []string {
 	return names
 }
 
-// updateDeclaredTimers adds to the draft the effect of entering a state on every timer.
+// updateDeclaredTimers starts, pauses, resumes or stops each timer that the procedure declares, as required when the
+// case enters the given state. It appends the changes to the draft entry e.
 func (d *decider) updateDeclaredTimers(e *journal.Entry, to *procedure.State) error {
 	d.setFacts(e, to.Name, e.EffectiveAt())
 	for _, timer := range d.m.Timers {
@@ -60,8 +64,9 @@ func (d *decider) updateDeclaredTimers(e *journal.Entry, to *procedure.State) er
 	return nil
 }
 
-// updateDeclaredTimer adds the effect of entering a state on one timer. Stopping takes precedence over pausing and
-// starting, and a timer that is active does not start again.
+// updateDeclaredTimer starts, pauses, resumes or stops one of the procedure's timers, as required when the case enters
+// the given state. It appends the change, if any, to the draft entry e. Stopping takes precedence over pausing and
+// starting. An active timer is never restarted.
 func (d *decider) updateDeclaredTimer(e *journal.Entry, declared *procedure.Timer, to *procedure.State) error {
 	timer := d.draftTimer(e, declared.Name)
 	if to.Final() || slices.Contains(declared.Stops, to.Name) {
@@ -78,8 +83,8 @@ func (d *decider) updateDeclaredTimer(e *journal.Entry, declared *procedure.Time
 		return d.resumeTimer(e, timer, to.Name)
 	}
 
-	// A new run needs no test for a pause, because the compiler rejects a timer that starts in a state in which it
-	// is paused (C24).
+	// There is no need to check PausedIn here, because the compiler rejects a timer that starts in a state in which it
+	// is paused (diagnostic C24).
 	startsAtOpening := declared.StartsAtOpening() && !d.c.Started()
 	if startsAtOpening || slices.Contains(declared.Starts, to.Name) {
 		return d.startTimer(e, declared.Name, timer.Run+1, &declared.Within, to)
@@ -87,8 +92,12 @@ func (d *decider) updateDeclaredTimer(e *journal.Entry, declared *procedure.Time
 	return nil
 }
 
-// startTimersOfTransition starts the timers that name the draft's move, which stays in its state. A timer does not start if
-// it is active or the state stops it. It starts paused if the state or the move pauses it.
+// startTimersOfTransition starts the timers that the procedure ties to a particular transition (see StartTransitions),
+// and not to entering a state. It is called for a transition that stays in its state, and appends the changes to that
+// transition's draft entry.
+//
+// A timer does not start if it is already active, or if the state is one that stops it. It is paused at once if the
+// state pauses it, or if the transition suspends the case.
 func (d *decider) startTimersOfTransition(draft *journal.Entry) error {
 	for _, declared := range d.m.Timers {
 		if !slices.Contains(declared.StartTransitions, draft.Event) {
@@ -96,7 +105,7 @@ func (d *decider) startTimersOfTransition(draft *journal.Entry) error {
 		}
 
 		state := d.m.State(d.c.State)
-		if d.c.Supplied { // the timers already behave as in the next state; see endWait
+		if d.c.Supplied { // the wait is over, so timers follow the next state's rules; see endWait
 			state = d.stateAfterWait(draft)
 		}
 		timer := d.draftTimer(draft, declared.Name)
@@ -117,8 +126,11 @@ func (d *decider) startTimersOfTransition(draft *journal.Entry) error {
 	return nil
 }
 
-// startTimer adds the start of a run of a declared timer or a visit, with the limit that rule chooses. For a visit,
-// visitLimit may adjust that limit.
+// startTimer starts the named timer and sets its due date, by appending a change to the draft entry. The timer is
+// either one that the procedure declares, or sla.StepTimer, which times the state being entered.
+//
+// The run parameter numbers the timer's starts from 1, and to is the state being entered. The rule lists the possible
+// time limits, and the first whose condition holds is used. For a step, visitLimit may adjust that limit.
 func (d *decider) startTimer(
 	draft *journal.Entry, name string, run int, rule *procedure.Budget, to *procedure.State,
 ) error {
@@ -135,12 +147,13 @@ func (d *decider) startTimer(
 			return err
 		}
 	} else {
-		// A declared timer may count from an earlier receipt, but a step does not.
+		// A declared timer may count from an earlier time, such as the time of receipt. A step timer does not.
 		change.KeptStart = d.keptStart(draft, name, run)
 		change.IsPeriod = d.m.IsPeriod(name)
 	}
 
-	// The terms depend on the limit that was chosen, so they are read from a copy that has it.
+	// The due dates depend on the chosen limit and the start time, so apply the change to a copy of the timer first.
+	// The copy's limit also selects the district's own shorter target; see terms.
 	timer := d.draftTimer(draft, name)
 	d.c.ChangeTimer(timer, &change, draft)
 	change, err = d.counter().Start(timer, change, d.terms(timer, to.Name), timer.Started)
@@ -151,7 +164,8 @@ func (d *decider) startTimer(
 	return nil
 }
 
-// pauseTimer adds a pause unless the timer is paused. t comes from draftTimer.
+// pauseTimer appends to the draft entry e a change that pauses t, unless t is paused already. t must come from
+// draftTimer. If t is the step timer, state is the step that it times.
 func (d *decider) pauseTimer(e *journal.Entry, t *sla.Timer, state string) error {
 	if t.Paused() {
 		return nil
@@ -165,14 +179,16 @@ func (d *decider) pauseTimer(e *journal.Entry, t *sla.Timer, state string) error
 	return nil
 }
 
-// resumeTimer ends the timer's pause, if it has one: when the draft takes effect, or when it states that the applicant
-// came. t comes from draftTimer.
+// resumeTimer appends to the draft entry e a change that resumes t, if t is paused. The pause ends when e takes effect
+// or, if e records that the applicant came earlier, at that earlier time. t must come from draftTimer. If t is the step
+// timer, state is the step that it times.
 func (d *decider) resumeTimer(e *journal.Entry, t *sla.Timer, state string) error {
 	if !t.Paused() {
 		return nil
 	}
 
-	// A move may have started the timer, paused, after the applicant came. A pause cannot end before it began.
+	// kept is when the pause ends, or zero if it ends when e takes effect. A pause must not end before it began. That
+	// could happen if a transition started and paused the timer after the time at which the applicant came.
 	kept := e.StatedSupply()
 	pausedAt := t.Pauses[len(t.Pauses)-1].From
 	if pausedAt.After(cmp.Or(kept, e.EffectiveAt())) && !d.isEdition4() {
@@ -185,7 +201,8 @@ func (d *decider) resumeTimer(e *journal.Entry, t *sla.Timer, state string) erro
 	}
 	change.KeptStart = kept
 
-	// An extension during the pause gave the timer no due date, so only now can it cease to be overdue.
+	// If an expired timer was extended while paused, its new due date is known only now. Clear the expiry if that date
+	// is in the future.
 	if t.Expired && change.Due.After(e.At) && !d.isBeforeEdition6() {
 		change.DueAhead = true
 		t.Expired = false
@@ -194,7 +211,8 @@ func (d *decider) resumeTimer(e *journal.Entry, t *sla.Timer, state string) erro
 	return nil
 }
 
-// moveUntilDates moves every active "until" limit whose field the draft sets.
+// moveUntilDates updates the due date of each active timer whose limit is a date field ("until FIELD"), if the draft
+// entry e sets that field. It appends the changes to e.
 func (d *decider) moveUntilDates(e *journal.Entry) error {
 	d.setFacts(e, "", e.EffectiveAt())
 	if err := d.moveUntilDate(e, &d.c.StepTimer); err != nil {
@@ -208,8 +226,8 @@ func (d *decider) moveUntilDates(e *journal.Entry) error {
 	return nil
 }
 
-// moveUntilDate moves the limit of one timer, if it lasts until a date that the draft sets. In a suspended case that is
-// left to the resumption.
+// moveUntilDate appends to the draft entry e a new due date for t, if the limit of t is a date field ("until FIELD")
+// and e sets that field. It does nothing while the case is suspended, because resuming the case reads the field again.
 func (d *decider) moveUntilDate(e *journal.Entry, t *sla.Timer) error {
 	if !t.Active || t.Limit.Until == "" || d.c.Suspended() {
 		return nil
@@ -228,7 +246,8 @@ func (d *decider) moveUntilDate(e *journal.Entry, t *sla.Timer) error {
 	return nil
 }
 
-// suspend turns the draft into a suspension, which pauses every active timer and every open request.
+// suspend fills in the draft entry e for trans, a transition that suspends the case. The entry pauses every active
+// timer, and suspends the open child cases.
 func (d *decider) suspend(e *journal.Entry, trans *procedure.Transition) error {
 	e.Kind = journal.Suspended
 	e.Suspension.Event = trans.Event
@@ -236,7 +255,7 @@ func (d *decider) suspend(e *journal.Entry, trans *procedure.Transition) error {
 	e.Suspension.Since = e.At
 	e.Suspension.By = append(e.Suspension.By, trans.By...)
 
-	// The case resumes by itself after this due date. It is zero for a suspension without a limit.
+	// The case resumes automatically after due. If the suspension has no limit, due is zero.
 	due, err := d.counter().LimitDue(trans.Suspends.Limit, e.At, nil)
 	if err != nil {
 		return err
@@ -250,7 +269,7 @@ func (d *decider) suspend(e *journal.Entry, trans *procedure.Transition) error {
 	return d.pauseAll(e)
 }
 
-// pauseAll adds to the draft a pause of every active timer.
+// pauseAll appends to the draft entry e a pause for every active timer that is not paused yet.
 func (d *decider) pauseAll(e *journal.Entry) error {
 	for _, name := range d.activeTimers() {
 		if err := d.pauseTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
@@ -260,19 +279,19 @@ func (d *decider) pauseAll(e *journal.Entry) error {
 	return nil
 }
 
-// resume completes and emits the draft of a resumption. The open requests are sent a notice, and every timer resumes
-// except those that the state itself or a finished wait keeps paused.
+// resume ends the case's suspension: it fills in the draft entry e and adds it to the decision. Open child cases are
+// told to resume. Every timer resumes too, unless it would be paused even without the suspension.
 func (d *decider) resume(e *journal.Entry) error {
 	e.Event = journal.EventResume
-	e.Suspension = d.c.Suspension // the journal records which suspension ends
-	d.setFacts(nil, "", e.At)     // a resumption sets no values, so "until" limits read their dates from the case
+	e.Suspension = d.c.Suspension // record which suspension ends
+	d.setFacts(nil, "", e.At)     // e sets no fields, so limits that are dates are read from the case
 
 	if err := d.resumeRequests(e); err != nil {
 		return err
 	}
 
 	state := d.c.State
-	if d.c.Supplied { // the timers already behave as in the next state; see endWait
+	if d.c.Supplied { // the wait is over, so timers follow the next state's rules; see endWait
 		state = d.stateAfterWait(e).Name
 	}
 
@@ -280,7 +299,8 @@ func (d *decider) resume(e *journal.Entry) error {
 		if d.staysPausedIn(state, name) {
 			continue
 		}
-		// recount uses the state only for the step's timer, and that visit is still to the current state.
+		// Pass the current state and not the next one. The argument matters only for the step timer, which still times
+		// the current state.
 		if err := d.resumeTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
 			return err
 		}
@@ -288,8 +308,9 @@ func (d *decider) resume(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// staysPausedIn reports whether a timer is paused even without a suspension: a declared one by the state, or the step's
-// timer because its wait is over.
+// staysPausedIn reports whether the named timer must stay paused when a suspension ends. A declared timer stays paused
+// if the procedure pauses it in state. The step timer stays paused if the step was a wait for documents and they have
+// all arrived.
 func (d *env) staysPausedIn(state, timer string) bool {
 	if declared := d.m.Timer(timer); declared != nil {
 		return slices.Contains(declared.PausedIn, state)
@@ -297,9 +318,11 @@ func (d *env) staysPausedIn(state, timer string) bool {
 	return d.c.Supplied
 }
 
-// endWait completes and emits a Supplied entry when the last requested document has arrived, without waiting for an
-// officer to notice. The step's timer pauses, and every declared timer behaves as it will in the next state, so
-// entering that state later restarts nothing.
+// endWait records that the applicant has supplied the last requested document: it fills in the Supplied entry e and
+// adds it to the decision. This happens automatically, without waiting for an officer to notice.
+//
+// The case stays in its state, but the step timer pauses and the declared timers are updated as if the case had entered
+// the next state. Entering that state later therefore restarts nothing.
 func (d *decider) endWait(e *journal.Entry) error {
 	e.Event = d.m.SupplementTransition(d.m.State(d.c.State)).Event
 
@@ -312,8 +335,9 @@ func (d *decider) endWait(e *journal.Entry) error {
 	return d.emit(e)
 }
 
-// resumeWait makes the draft hand a document back. The wait continues with its remaining time, and the timers behave
-// as in the waiting state again.
+// resumeWait makes the case wait for the applicant again, after an officer has rejected a supplied document. It
+// reverses endWait by adding changes to the draft entry e: the wait continues with the time that it had left, and the
+// declared timers follow the waiting state's rules again.
 func (d *decider) resumeWait(e *journal.Entry) error {
 	state := d.m.State(d.c.State)
 	e.Wait = state.WaitsFor
@@ -324,8 +348,11 @@ func (d *decider) resumeWait(e *journal.Entry) error {
 	return d.updateDeclaredTimers(e, state)
 }
 
-// stateAfterWait returns the state that follows a finished wait: where its one onward
-// move would lead now or, if that move is not possible yet, where it may lead.
+// stateAfterWait predicts which state the case will enter once its wait for the applicant's documents is over. The
+// waiting state must have exactly one transition that continues the case.
+//
+// It evaluates that transition's conditions at the time of the entry. If they refuse the transition or lead to no
+// further step, it falls back to the first non-final state that the transition can reach.
 func (d *decider) stateAfterWait(e *journal.Entry) *procedure.State {
 	trans := d.m.SupplementTransition(d.m.State(d.c.State))
 	way, err := d.chooseRoute(trans, nil, e.EffectiveAt())

@@ -11,17 +11,22 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// counter counts timers in the calendar of the decision.
+// counter returns a calculator of due dates that uses the decision's calendar and the case's field values.
 func (d *decider) counter() sla.Counter { return sla.Counter{Calendar: d.cal, Fields: d} }
 
-// FieldDue implements [sla.Fields].
+// FieldDue implements [sla.Fields]. It returns the deadline given by the case's date field, or the zero time if the
+// field is not set.
 func (d *decider) FieldDue(field string, ending calendar.Ending) (time.Time, error) {
 	return d.valueDue(d.facts.Value(field), ending)
 }
 
-// terms returns what the procedure and the district say about a timer. state is the state of a visit.
+// terms returns two further limits of t, whose dates are calculated together with the timer's due date. First is the
+// limit with which the timer first started, and gives its original due date. Target is the shorter limit that the
+// district has set for itself, if any.
+//
+// Both are zero if the timer runs until a given date. If t is the step timer, state is the step that it times.
 func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
-	if t.Limit.Until != "" { // a district cannot tighten a date
+	if t.Limit.Until != "" { // a district cannot shorten a limit that is a date
 		return sla.Terms{}
 	}
 	return sla.Terms{
@@ -30,13 +35,15 @@ func (d *decider) terms(t *sla.Timer, state string) sla.Terms {
 	}
 }
 
-// recalculate computes the dates of a timer from its start, limit and pauses. A caller that changes these facts edits them
-// in t first.
+// recalculate computes the due dates of t from its start, limit and pauses. To see the effect of changing one of those,
+// set it in t first. If t is the step timer, state is the step that it times.
 func (d *decider) recalculate(t *sla.Timer, state string) (sla.Dates, error) {
 	return d.counter().Dates(t, d.terms(t, state))
 }
 
-// valueDue returns when a date or instant value is due, or zero for any other value.
+// valueDue converts a field's value to a deadline. An instant is returned as it is. A date gives the end of that day in
+// the working calendar. The ending parameter can vary that rule, for example to midnight instead of closing time. The
+// result is zero for any other type of value, and for a date outside the calendar.
 func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, error) {
 	switch v.Type {
 	case procedure.Instant:
@@ -48,15 +55,16 @@ func (d *env) valueDue(v procedure.Value, ending calendar.Ending) (time.Time, er
 	return time.Time{}, nil
 }
 
-// tightenedLimit returns the district's tighter limit for a timer, or zero if it has none. It gives
-// the target, which pauses with its timer and is never extended.
+// tightenedLimit returns the shorter limit that the district has set as its own target for t, or the zero Limit if
+// there is none. A target pauses with its timer, but is never extended. If t is the step timer, state is the step that
+// it times.
 func (d *decider) tightenedLimit(t *sla.Timer, state string) sla.Limit {
 	name := t.Name
 	if name == sla.StepTimer {
 		name = state
 	}
 
-	// While an opening or a migration is drafted, the case does not have the limits that apply yet.
+	// An opening or a migration brings new limits, which are not in the case until its entry has been applied.
 	tightened := d.c.Tightened
 	if d.draftLimits != nil {
 		tightened = *d.draftLimits
@@ -70,12 +78,14 @@ func (d *decider) tightenedLimit(t *sla.Timer, state string) sla.Limit {
 	return sla.Limit{}
 }
 
-// budget returns the declared allowance of the current visit or of a timer.
+// budget returns the time limits that apply to the named timer in the case's current state. See budgetIn.
 func (d *env) budget(timer string) *procedure.Budget {
 	return d.budgetIn(d.c.State, timer)
 }
 
-// budgetIn is allowance for a visit to the given state.
+// budgetIn returns the time limits, each with its condition, from which the named timer's limit is chosen. For
+// sla.StepTimer they are the limits of state. They come from the procedure, unless a parent case has given this case a
+// limit.
 func (d *env) budgetIn(state, timer string) *procedure.Budget {
 	if timer == sla.StepTimer {
 		return d.c.BudgetFor(&d.m.State(state).Within)
@@ -83,18 +93,25 @@ func (d *env) budgetIn(state, timer string) *procedure.Budget {
 	return d.c.BudgetFor(&d.m.Timer(timer).Within)
 }
 
-// baseLimit returns the limit of a timer without its extensions, or zero if it has none.
+// baseLimit returns the current limit of t without its extensions, or the zero Limit if t has no limit.
 func (d *env) baseLimit(t *sla.Timer) sla.Limit {
 	return declaredLimit(d.budget(t.Name), t, t.BaseLimit, t.LimitIndex)
 }
 
-// firstLimit returns the limit that gave a timer its first due, or zero if it has none.
+// firstLimit returns the limit with which t first started, before any correction or extension, or the zero Limit if t
+// has no limit.
 func (d *env) firstLimit(t *sla.Timer) sla.Limit {
 	return declaredLimit(d.budget(t.Name), t, t.FirstLimit, t.FirstLimitIndex)
 }
 
-// declaredLimit returns the limit that the timer has kept, or else the one of the allowance with that index.
-// A share of the total is kept once it is extended; until then the timer has what the share gave.
+// declaredLimit returns a limit of t without its extensions. It is the common part of baseLimit, which asks for the
+// current limit, and firstLimit, which asks for the limit with which t first started.
+//
+// A timer may store that limit itself, for example after a migration. The caller passes the stored value as kept, and
+// it is returned if it is set. Otherwise the result is the procedure's limit, budget.Limits[index].
+//
+// The procedure's limit may be a share of the case's total time, and not a duration. The result is then t.Limit, which
+// holds the share in minutes. That value includes no extension, because an extension would have set kept.
 func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index int) sla.Limit {
 	if index >= len(budget.Limits) || t.Limit == (sla.Limit{}) {
 		return kept
@@ -107,8 +124,9 @@ func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index
 	return cmp.Or(kept, declared)
 }
 
-// tightenedLimits returns the limits that the district has shortened: timers first, then
-// states, each sorted by name.
+// tightenedLimits returns the shorter time limits that the district has set as its own targets for the procedure. An
+// opening or a migration records them in its entry. The limits of timers come first and then those of states, each
+// sorted by name.
 func (d *env) tightenedLimits() []journal.TightenedLimit {
 	var list []journal.TightenedLimit
 	add := func(name string, ending calendar.Ending) {
@@ -127,8 +145,9 @@ func (d *env) tightenedLimits() []journal.TightenedLimit {
 	return list
 }
 
-// chooseLimit returns the first limit of an allowance whose guard is true, and its
-// index.
+// chooseLimit selects the time limit that applies to the case. A budget lists alternative limits, each with a
+// condition, and the first whose condition is true applies. It returns that limit and its index, or zero values if no
+// condition is true. It returns a refusal if a condition cannot be evaluated.
 func (d *decider) chooseLimit(a *procedure.Budget) (int, sla.Limit, error) {
 	for i := range a.Limits {
 		ok, err := d.evalGuard(a.Limits[i].When)
@@ -142,8 +161,9 @@ func (d *decider) chooseLimit(a *procedure.Budget) (int, sla.Limit, error) {
 	return 0, sla.Limit{}, nil
 }
 
-// LimitText formats a limit as procedure files do, or returns "" for none. An extended
-// "same day" is followed by the days added.
+// LimitText formats l in the syntax of procedure files, such as "5 working days" or "until hearing_date". It returns ""
+// if l is no limit. A "same day" limit that has been extended is followed by the days added, as in "same day + 2
+// working days".
 func LimitText(l sla.Limit) string {
 	switch {
 	case l.Until != "":

@@ -12,12 +12,15 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// extendTimers raises the limits that the move extends, and lets extendStep pass the time on to the current step. A
-// raised limit is counted from the same start with the same pauses, no matter when the extension is granted.
+// extendTimers extends the time limits that a transition is declared to extend, and appends the changes to the draft
+// entry. It may also extend the current step; see extendStep.
+//
+// An extension raises the limit, which is still counted from the timer's start and with the same pauses. For example,
+// adding 3 days to a 10-day limit gives 13 days from the start, no matter when the extension is granted.
 func (d *decider) extendTimers(draft *journal.Entry, way route) error {
-	// The replacement of a voided case may have to repeat a move on the way to its step. Its inherited timers already
-	// have the time that this move gave the voided case. A move that stays in its state is on the way to no step, so it
-	// is a new extension.
+	// A case that replaces a voided (cancelled) case may have to repeat transitions to reach the same step. Do not
+	// extend the timers again, because the inherited timers already include that time. A transition that stays in its
+	// state never needs repeating, so it is a new extension.
 	transition := way.transition
 	isRepeated := !staysInState(transition) && casefile.CountOf(d.c.EventCounts, transition.Event) < d.c.InheritedExtensions(transition.Event)
 	if isRepeated {
@@ -42,8 +45,9 @@ func (d *decider) extendTimers(draft *journal.Entry, way route) error {
 	return d.extendStep(draft, way)
 }
 
-// grantedAmount returns what the command adds to a timer. That is the declared amount, unless the command names
-// another amount or a date.
+// grantedAmount returns the amount of time by which the command extends a timer. The command may give an amount, or a
+// new due date, which is converted to an amount. If it gives neither, the result is the amount that the procedure
+// declares.
 func (d *decider) grantedAmount(t *sla.Timer, extension *procedure.Extension) (added calendar.Limit, err error) {
 	added = extension.Limit.Limit
 	for _, amount := range d.cmd.Amounts {
@@ -63,15 +67,19 @@ func (d *decider) grantedAmount(t *sla.Timer, extension *procedure.Extension) (a
 	return added, nil
 }
 
-// amountUntil returns the largest amount, within what an extension allows, with which a timer is due on a date. If
-// there is none it refuses, and names a possible date instead if it has found one.
+// amountUntil converts a requested due date into an amount by which to extend the timer. For example, if the timer
+// counts working days and is due on a Monday, a request for that Thursday gives 3 working days. If several amounts give
+// the date, it returns the largest that the extension allows.
+//
+// If no amount gives that date, it returns a refusal, which suggests a possible date if there is one.
 func (d *decider) amountUntil(
 	t *sla.Timer, extension *procedure.Extension, until calendar.Date,
 ) (calendar.Limit, error) {
 	allowed := extension.Limit
 
-	// dueDateWith returns the date on which the timer is due with n more units. It is 0 if an open pause or the end of
-	// the calendar leaves no due date. A search cannot return an error, so the first one is kept for later.
+	// dueDateWith returns the date on which t would be due if it were extended by n units. It returns 0 if there is no
+	// due date, because t is paused or the calendar ends. sort.Search cannot return an error, so the first error is
+	// saved.
 	var firstErr error
 	dueDateWith := func(n int) calendar.Date {
 		extended := *t
@@ -81,12 +89,12 @@ func (d *decider) amountUntil(
 		if due.IsZero() {
 			return 0
 		}
-		return d.cal.DateOf(due.Add(-calendar.Tick)) // midnight belongs to the day it ends
+		return d.cal.DateOf(due.Add(-calendar.Tick)) // a due time of midnight belongs to the day before
 	}
 
-	// Find the first amount after which one more unit would pass the date. Several amounts can end on one date, and the
-	// largest gives the office the most time. An extension adds at least one unit, so 0 is not tried for nearest. If
-	// units is 0, even one unit passes the date or leaves no due date, and the command is refused below.
+	// Find the largest amount that does not pass until. Several amounts can end on the same date, and the largest gives
+	// the office the most time. If even one unit passes until or gives no due date, units is 0. nearest then uses one
+	// unit, the smallest extension, and the command is refused below.
 	units := sort.Search(int(max(allowed.N, 1)), func(n int) bool {
 		next := dueDateWith(n + 1)
 		return next == 0 || next > until
@@ -109,7 +117,8 @@ func (d *decider) amountUntil(
 	return calendar.Limit{N: int64(units), Unit: allowed.Unit}, nil
 }
 
-// addExtension adds to the draft a change that has raised the limit of t.
+// addExtension completes change, an extension of t, with the new limit and due dates, and appends it to the draft entry
+// e. The caller must already have raised t.Limit, and must leave the old due date in t.Due.
 func (d *decider) addExtension(e *journal.Entry, t *sla.Timer, change sla.Change) error {
 	change, err := d.counter().WithDates(t, change, d.terms(t, d.c.State), e.At)
 	if err != nil {
@@ -123,11 +132,12 @@ func (d *decider) addExtension(e *journal.Entry, t *sla.Timer, change sla.Change
 	return nil
 }
 
-// withExtensions returns another limit for a timer, raised by the extensions that the timer has had. The limit is
-// returned as it is if they cannot be added to it.
+// withExtensions returns limit plus the extensions already granted to t, so that extensions are not lost when a timer's
+// limit is replaced. For example, if t was extended from 10 days to 13 and the new limit is 15 days, the result is 18
+// days. If the extensions cannot be added, as when either limit is a fixed date, limit is returned unchanged.
 func (d *decider) withExtensions(limit sla.Limit, t *sla.Timer) (sla.Limit, error) {
 	base := d.baseLimit(t)
-	if base.Until != "" || limit.Until != "" { // a date has no amount to add to
+	if base.Until != "" || limit.Until != "" { // a fixed date, not a duration
 		return limit, nil
 	}
 
@@ -137,13 +147,13 @@ func (d *decider) withExtensions(limit sla.Limit, t *sla.Timer) (sla.Limit, erro
 		return limit, nil
 	}
 
-	// Amounts of different kinds, such as days and working days, are added up in working minutes.
+	// The units differ in kind, such as calendar days and working days, so convert to working minutes before adding.
 	converted := *t
 	converted.Limit = limit
 	if err := d.counter().ConvertToMinutes(&converted); err != nil {
 		return sla.Limit{}, err
 	}
-	if converted.Limit.Unit != calendar.WorkingMinute { // it has no due date to convert
+	if converted.Limit.Unit != calendar.WorkingMinute { // not converted, because the timer has no due date
 		return limit, nil
 	}
 
@@ -153,18 +163,20 @@ func (d *decider) withExtensions(limit sla.Limit, t *sla.Timer) (sla.Limit, erro
 	return converted.Limit, nil
 }
 
-// extendStep gives the current step the time that the draft adds to a declared timer, if the case stays in a working
-// state whose limit is an amount, and the move does not extend the step itself. Of several declared timers, the one
-// that gives most counts.
+// extendStep extends the current step's timer when a transition extends a timer that spans several steps. Otherwise the
+// assignee would be late in the step although the case was given more time. If several timers are extended, the step
+// gets the extension that postpones it most.
+//
+// It does nothing if the transition leaves the state, or extends the step explicitly.
 func (d *decider) extendStep(draft *journal.Entry, way route) error {
-	// Without this, the holder would be late in the step although the case was given more time. A move that leaves the
-	// state begins a new step instead; see stepLimit.
+	// A transition that leaves the state starts a new step, whose limit stepLimit sets.
 	transition := way.transition
 	extendsOnlyDeclared := len(transition.Extends) > 0 && transition.Extension(sla.StepTimer) == nil
 	if !extendsOnlyDeclared || way.to != nil {
 		return nil
 	}
-	// In a wait the office owes no work, and a step that has no limit, or is due on a date, has no amount to raise.
+	// Do not extend a wait, in which the office has no work to do. A step that has no limit, or is due on a fixed date,
+	// has no duration to extend.
 	isTimedWork := d.m.State(d.c.State).Works() && d.c.StepTimer.Limit.Unit != 0
 	if !isTimedWork {
 		return nil
@@ -174,10 +186,10 @@ func (d *decider) extendStep(draft *journal.Entry, way route) error {
 	var added calendar.Limit
 	for i := range draft.TimerChanges {
 		change := &draft.TimerChanges[i]
-		if change.Kind != sla.Extend { // the same move may also have given an "until" limit a new date
+		if change.Kind != sla.Extend { // the transition may also have moved a limit that is a date
 			continue
 		}
-		if d.m.IsPeriod(change.Timer) { // a longer period gives the office no more time
+		if d.m.IsPeriod(change.Timer) { // this timer sets no deadline, so extending it gives the office no time
 			continue
 		}
 
@@ -185,40 +197,42 @@ func (d *decider) extendStep(draft *journal.Entry, way route) error {
 		if err != nil {
 			return err
 		}
-		// While added is zero, no timer has given the step any time yet, so there is nothing to compare with.
+		// If added is zero, this is the first candidate, and there is nothing to compare it with.
 		if added.N == 0 || calendar.IsLater(extended.Due, step.Due) {
 			step = extended
 			added = amount
 		}
 	}
-	if added.N == 0 { // no extension could be turned into time for the step; see stepAfter
+	if added.N == 0 { // no extension gives the step more time; see stepAfter
 		return nil
 	}
 
-	step.Due = d.c.StepTimer.Due // addExtension records this as the old due date, and counts the new one
+	step.Due = d.c.StepTimer.Due // addExtension records this as the old due date, and computes the new one
 	change := sla.Change{Kind: sla.Follow, Added: added, BaseLimit: step.BaseLimit, FirstLimit: step.FirstLimit}
 	return d.addExtension(draft, &step, change)
 }
 
-// stepAfter returns the current step as the extension of a declared timer leaves it, and the amount that it gains. If
-// their units are of different kinds, the step is converted to working minutes, and gains those between the declared
-// timer's old and new due dates.
+// stepAfter works out how the current step gains from the extension of a timer that spans several steps. It returns an
+// extended copy of the step's timer, and the time added, which is zero if the step gains none.
+//
+// If the two timers use different kinds of units, such as calendar days and working days, the step is converted to
+// working minutes. It then gains the working minutes between the other timer's old and new due dates.
 func (d *decider) stepAfter(extension *sla.Change) (step sla.Timer, added calendar.Limit, err error) {
-	// The sla.Follow change records the step's base limit and its first limit. ConvertToMinutes may replace the base,
-	// but the first limit stays the declared one.
+	// Save the step's current limit (BaseLimit) and its first limit, both without extensions, because extendStep
+	// records them in its change. ConvertToMinutes may replace BaseLimit, but leaves FirstLimit as declared.
 	step = d.c.StepTimer
 	step.BaseLimit = d.baseLimit(&step)
 	step.FirstLimit = d.firstLimit(&step)
 	added = extension.Added
-	added.N = max(added.N, 1) // a command may give "same day" with an N of 0, which means 1
+	added.N = max(added.N, 1) // an N of 0, as in "same day", means 1
 
 	if added.Unit.Kind() != step.Limit.Unit.Kind() {
 		added, err = d.minutesGained(*d.c.DeclaredTimer(extension.Timer), extension.Limit)
 		if err != nil {
 			return sla.Timer{}, calendar.Limit{}, err
 		}
-		// The extension covers no working minute, or the declared timer has no due date to measure it by. The step then
-		// gains nothing, so it is not converted either.
+		// The extension contains no working time, or the extended timer has no due date to measure it by. Leave the
+		// step unconverted.
 		if added.N == 0 {
 			return step, calendar.Limit{}, nil
 		}
@@ -226,7 +240,7 @@ func (d *decider) stepAfter(extension *sla.Change) (step sla.Timer, added calend
 		if err := d.counter().ConvertToMinutes(&step); err != nil {
 			return sla.Timer{}, calendar.Limit{}, err
 		}
-		if step.Limit.Unit != calendar.WorkingMinute { // it has no due date to convert
+		if step.Limit.Unit != calendar.WorkingMinute { // not converted, because the step has no due date
 			return step, calendar.Limit{}, nil
 		}
 	}
@@ -241,7 +255,8 @@ func (d *decider) stepAfter(extension *sla.Change) (step sla.Timer, added calend
 	return step, added, nil
 }
 
-// minutesGained returns the working time between a timer's due dates under its own limit and an extended one.
+// minutesGained returns how many working minutes a timer would gain if it had the extended limit in place of its
+// current limit. If the timer is paused, the current pause is ignored.
 func (d *decider) minutesGained(timer sla.Timer, extended sla.Limit) (calendar.Limit, error) {
 	oldDue, err := d.counter().UnpausedDue(&timer)
 	if err != nil {
@@ -256,9 +271,15 @@ func (d *decider) minutesGained(timer sla.Timer, extended sla.Limit) (calendar.L
 	return calendar.Limit{N: d.counter().WorkingMinutes(oldDue, newDue), Unit: calendar.WorkingMinute}, nil
 }
 
-// stepLimit returns the limit of a step that begins at start, given the declared one and the timers as the draft leaves
-// them. A share of the total becomes working minutes. A working step that has the whole limit of an extended timer that
-// is running is lengthened so as not to be due before that timer, but by no more than the extension.
+// stepLimit returns the time limit for a step that begins at the given start time. Usually that is the declared limit,
+// which comes from the procedure. There are two exceptions:
+//
+//   - A share of the case's total time is converted to working minutes.
+//   - A step grows with an extended timer, if both were declared with the same limit. It gains enough to reach the
+//     timer's due date, but no more than the extension. For example, suppose that both had 10 working days and the
+//     timer now has 15. A step that begins 2 working days after the timer then gets 13.
+//
+// The to parameter is the step. The timers are read as they will be after the draft entry e.
 func (d *decider) stepLimit(
 	e *journal.Entry, declared sla.Limit, to *procedure.State, start time.Time,
 ) (sla.Limit, error) {
@@ -266,30 +287,30 @@ func (d *decider) stepLimit(
 		total := d.draftTimer(e, d.m.TotalName())
 		return d.allowedOf(declared, total, start), nil
 	}
-	// A timer's extension is time for the office's work, so it does not lengthen a wait. Nor is there an amount to
-	// raise in a step that has no limit or is due on a date.
+	// An extension gives the office time to work, so it does not lengthen a wait. A step that has no limit, or is due
+	// on a fixed date, has no duration to lengthen.
 	if !to.Works() || declared.Unit == 0 {
 		return declared, nil
 	}
 
 	limit := declared
-	var firstErr error // the search below cannot return an error, so the first one is kept for later
+	var firstErr error // sort.Search cannot return an error, so the first error is saved
 	for _, timer := range d.m.Timers {
-		if timer.IsPeriod { // a longer period gives the office no more time
+		if timer.IsPeriod { // this timer sets no deadline, so extending it gives the office no time
 			continue
 		}
 
-		// The step follows only a timer that was declared with the same limit, and has been extended since. A timer
-		// without a due date, such as a paused one, gives the search below no time to reach.
+		// Consider only a timer that was declared with the same limit as the step, and has been extended since. Skip a
+		// timer without a due date, such as a paused timer, because there is no date for the step to reach.
 		t := d.draftTimer(e, timer.Name)
 		isLonger := t.Active && t.Limit.N > limit.N && !t.Due.IsZero()
 		asTimer := declared
-		asTimer.Ending = timer.Ending // a step cannot declare one
+		asTimer.Ending = timer.Ending // a step cannot declare an Ending, so ignore it in the comparison
 		if !isLonger || d.baseLimit(t) != asTimer {
 			continue
 		}
 
-		// The step may start later than the declared timer did, so a part of the extension can be enough.
+		// The step may start later than the timer did, so part of the extension may be enough.
 		more := sort.Search(int(t.Limit.N-limit.N), func(n int) bool {
 			longer := limit
 			longer.N += int64(n)

@@ -13,25 +13,26 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// maxFired bounds the entries that one decision fires. Compile proves that automatic
-// moves form no cycle (C17), so only a bug can reach it.
+// maxFired limits the number of alarms that one call of fireTimers fires, as a guard against an endless loop. The
+// procedure compiler rejects cycles of automatic transitions (diagnostic C17), so only a bug can reach the limit.
 const maxFired = 100_000
 
-// fireTimers fires the alarms at or before now, one entry at a time, and sets Wake to the
-// next one.
+// fireTimers brings the case up to date with everything that happens automatically at or before now, such as expiries,
+// warnings and automatic transitions. It adds their entries to the decision one at a time. It then sets Decision.Wake
+// to the time of the next such event, or to zero if there is none.
 func (d *decider) fireTimers(now time.Time) error {
 	for range maxFired {
-		// If the case has acted on the answer of a child that was then reopened, a head is asked whether the case
-		// returns to its wait for that child. A case has one request for a correction at a time, so this question may
-		// have to wait for an earlier request to be answered.
+		// If the case acted on the answer of a child case that has since been reopened, ask a head whether to roll the
+		// case back to its wait for that child. A case can have only one pending correction, so the question may have
+		// to wait until an earlier correction is decided.
 		if child := d.c.ChildPendingRollback(); child != nil {
 			if err := d.askToReturn(child); err != nil {
 				return err
 			}
 		}
 
-		// followFacts asks for the opinions that have become required. It comes before the alarms, so that a move after
-		// all children waits for those opinions too.
+		// Request the opinions of other offices that have become required. Do this before firing alarms, so that a
+		// transition which waits for all child cases also waits for these opinions.
 		if err := d.followFacts(); err != nil {
 			return err
 		}
@@ -53,8 +54,9 @@ func (d *decider) fireTimers(now time.Time) error {
 	return fmt.Errorf("decider: case %q never finishes firing timers in state %q", d.c.ID, d.c.State)
 }
 
-// draftAlarm drafts the entry of an alarm at the alarm's instant. If that is before the
-// last entry, the draft gets the last entry's instant and is effective from the alarm's.
+// draftAlarm returns a new draft entry of the given kind, dated at the alarm's time. An alarm may be discovered only
+// after later entries were written, and entries must be in time order. The draft then gets the time of the case's last
+// entry, and the alarm's time goes in its Effective field.
 func (d *decider) draftAlarm(a *alarm, kind journal.Kind) *journal.Entry {
 	if !a.at.Before(d.c.At) {
 		return d.draft(a.at, kind)
@@ -64,7 +66,7 @@ func (d *decider) draftAlarm(a *alarm, kind journal.Kind) *journal.Entry {
 	return e
 }
 
-// fire writes the entry of an alarm.
+// fire carries out a scheduled event, such as an expiry or an automatic transition, and adds its entry to the decision.
 func (d *decider) fire(a *alarm) error {
 	switch a.rank {
 	case rankSupplied:
@@ -77,7 +79,8 @@ func (d *decider) fire(a *alarm) error {
 	return d.recordDeadline(a)
 }
 
-// recordDeadline records that a due date, a promised date, a target or a warning has passed.
+// recordDeadline adds an entry to the decision when a timer reaches one of its dates. That may be a warning time, the
+// district's own earlier target, the due date, or the date promised in an apology for a delay.
 func (d *decider) recordDeadline(a *alarm) error {
 	e := d.draftAlarm(a, journal.Expired)
 	e.Deadline = journal.DeadlineEvent{Timer: a.timer.Name, Run: a.timer.Run, Due: a.timer.Due}
@@ -102,8 +105,8 @@ func (d *decider) recordDeadline(a *alarm) error {
 			e.Deadline.Class = journal.Reminder
 		}
 	case a.timer.Name == sla.StepTimer && d.c.Wait != "":
-		// The case was waiting for somebody else or for a date, so its holder is not late. This applies only to the
-		// limit of the visit: a deadline that runs out during a wait is overdue.
+		// The step was a wait for somebody else or for a date, so the assignee is not late. This applies only to the
+		// step timer: a declared deadline that expires during a wait still makes the case overdue.
 		e.Deadline.Class = journal.WaitOver
 	case d.m.IsPeriod(a.timer.Name):
 		e.Deadline.Class = journal.WaitOver
@@ -114,18 +117,18 @@ func (d *decider) recordDeadline(a *alarm) error {
 	return d.emit(e)
 }
 
-// takeAutomatic takes a move that fell due. If the move is refused or must not be taken, a NotTaken entry uses it up,
-// or its alarm would fire again at once.
+// takeAutomatic makes an automatic transition that has become due, such as a timeout. If the transition is refused or
+// has to be skipped, it records a NotTaken entry instead. Without that entry, the same alarm would fire again at once.
 func (d *decider) takeAutomatic(trigger *alarm) error {
-	d.setView(calendar.Later(trigger.at, d.c.At)) // the time of the move's entry; see draftAlarm
+	d.setView(calendar.Later(trigger.at, d.c.At)) // the time that draftAlarm gives the entry
 
 	input := d.inputOf(trigger)
 	way, err := d.chooseRoute(trigger.transition, input, trigger.at)
 	if err != nil {
 		return d.skipIfRefused(trigger, err)
 	}
-	// The desk holds this opinion because the office's district did not take it. The office may never have learnt of
-	// the question, so its silence is no answer.
+	// This case asks another office for its opinion, but that office's district did not accept the request. The office
+	// may never have seen the question, so a timeout must not count as its answer.
 	if d.c.AtDesk == journal.OfficeDeclined && d.endsInSilence(trigger, way.to) {
 		return d.skipTransition(trigger, journal.Unasked)
 	}
@@ -137,7 +140,7 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	if err != nil {
 		return d.skipIfRefused(trigger, err)
 	}
-	if way.to != nil { // a move that stays in its visit has no deadlines to lift
+	if way.to != nil { // the case leaves its state as of trigger.at, so retract the deadlines that passed later
 		if err := d.retractAfter(trigger.at); err != nil {
 			return d.skipIfRefused(trigger, err)
 		}
@@ -146,12 +149,12 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	e := d.draftAlarm(trigger, journal.Moved)
 	d.describeTrigger(e, trigger)
 	e.IsSilence = d.endsInSilence(trigger, way.to)
-	// The silence tells how many of the parent's suspensions, resumptions and extensions had arrived. From that the
-	// parent can tell whether the time ran out while one was still on its way; see isCrossed.
+	// Record how many of the parent's suspensions, resumptions and extensions had arrived. The parent uses the count to
+	// detect that the time ran out while one of them was still being delivered; see [casefile.Child.IsCrossed].
 	if e.IsSilence {
 		e.Child.Followed = d.c.Fold.Followed.Count
 	}
-	if input != nil { // another office has chosen the move, and this is what it gave with its answer
+	if input != nil { // another office chose the transition; copy the data from its answer
 		e.Reason = input.Reason
 		e.Data = append(e.Data, input.Data...)
 		e.Documents = append(e.Documents, input.Documents...)
@@ -164,8 +167,10 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	return nil
 }
 
-// endsInSilence reports whether the automatic move is a timeout that ends a child case. The end of a wait for a date
-// is not such a timeout.
+// endsInSilence reports whether an automatic transition ends a child case because nobody answered in time. The parent
+// case may treat such silence as an answer. The to parameter is the transition's destination, or nil.
+//
+// A state that only waits for a date expects no answer, so its timeout does not count.
 func (d *env) endsInSilence(a *alarm, to *procedure.State) bool {
 	isTimeout := a.transition.Automatic() && (a.transition.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.transition) != nil)
 	isChild := d.c.Parent.Case != ""
@@ -173,25 +178,29 @@ func (d *env) endsInSilence(a *alarm, to *procedure.State) bool {
 	return isTimeout && isChild && endsCase && d.c.Wait != procedure.WaitsForDate
 }
 
-// endsUnanswerable reports whether a timeout would end a child case that no officer could work on, or
-// that was closed by its parent when the time ran out. Silence counts as an answer only if somebody
-// could have answered.
+// endsUnanswerable reports whether a timeout would end this child case as unanswered, although nobody could have
+// answered. The caller then skips the timeout, so that the parent does not take the silence for an answer.
+//
+// Nobody could have answered if no officer is eligible to work on the child case. The same is true if the parent had
+// ended the child case, and reopened it only after its time ran out.
 func (d *decider) endsUnanswerable(a *alarm, to *procedure.State) bool {
 	if !d.endsInSilence(a, to) {
 		return false
 	}
 
-	// If this very decision has reopened the case, it was closed when the time ran out.
+	// If the parent reopened this child case in the current decision, the child was still ended when its time ran out.
 	isReopeningByParent := func(e journal.Entry) bool { return e.Kind == journal.Reopened && e.Actor == journal.Parent }
 	if slices.ContainsFunc(d.out.Entries, isReopeningByParent) {
 		return true
 	}
 
-	// An applicant can answer although the unit has no officer.
+	// If the case waits for the applicant, the applicant can answer even when the unit has no officer.
 	return d.c.Wait != procedure.WaitsForApplicant && len(d.c.EligibleOfficers(d.view)) == 0
 }
 
-// skipIfRefused uses the move up if err is a refusal, and otherwise returns err.
+// skipIfRefused handles an error from an automatic transition, such as one triggered by a timeout. If err is a
+// [casefile.Refusal], it records in the journal that the transition was skipped and why, so that the alarm does not
+// fire again. Any other error is returned unchanged.
 func (d *decider) skipIfRefused(a *alarm, err error) error {
 	refusal, ok := errors.AsType[*casefile.Refusal](err)
 	if !ok {
@@ -208,8 +217,11 @@ func (d *decider) skipIfRefused(a *alarm, err error) error {
 	}
 }
 
-// retractAfter lifts the deadlines that passed after a late move took effect, because the
-// case was in another state by then. fireTimers records again those that still apply.
+// retractAfter withdraws each expiry, missed target and warning that took effect after the given time, by adding
+// Retracted entries.
+//
+// It is needed when an event is recorded late. For example, news of an extension may reach a child case only after its
+// old due date has passed. fireTimers then records again the deadlines that still apply.
 func (d *decider) retractAfter(from time.Time) error {
 	for i := 0; i < len(d.c.Fold.Deadlines); {
 		passed := &d.c.Fold.Deadlines[i]
@@ -218,7 +230,7 @@ func (d *decider) retractAfter(from time.Time) error {
 			continue
 		}
 
-		// Lifting removes the deadline from the list, so i is then the index of the next one.
+		// Do not advance i, because retracting removes the deadline from the list.
 		if err := d.retractDeadline(passed); err != nil {
 			return err
 		}
@@ -226,6 +238,8 @@ func (d *decider) retractAfter(from time.Time) error {
 	return nil
 }
 
+// retractDeadline withdraws an expiry, missed target or warning that was recorded earlier and no longer applies. It
+// adds a Retracted entry to the decision.
 func (d *decider) retractDeadline(passed *casefile.PassedDeadline) error {
 	e := d.draft(d.c.At, journal.Retracted)
 	e.Deadline = passed.DeadlineEvent
@@ -233,7 +247,8 @@ func (d *decider) retractDeadline(passed *casefile.PassedDeadline) error {
 	return d.emit(e)
 }
 
-// skipTransition uses up an automatic move with a NotTaken entry.
+// skipTransition records why an automatic transition was not made when it became due. It adds a NotTaken entry to the
+// decision, which keeps the alarm from firing again.
 func (d *decider) skipTransition(a *alarm, reason journal.NotTakenReason) error {
 	e := d.draftAlarm(a, journal.NotTaken)
 	d.describeTrigger(e, a)
@@ -241,7 +256,8 @@ func (d *decider) skipTransition(a *alarm, reason journal.NotTakenReason) error 
 	return d.emit(e)
 }
 
-// describeTrigger records in the draft of an automatic move what triggered it.
+// describeTrigger fills in the draft entry e for an automatic transition. It records the transition's event and what
+// triggered it: the parent case, a child case, or a timer's expiry.
 func (d *env) describeTrigger(e *journal.Entry, a *alarm) {
 	e.Event = a.transition.Event
 	if a.byParent {

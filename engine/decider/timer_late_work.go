@@ -10,21 +10,24 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file applies a corrected calendar to late work: the steps, runs of timers and past limits that ended after their
-// due date. Work that ended in time is left alone, so a correction never makes it late.
+// This file recalculates missed due dates after the working calendar is corrected, for example when an office closure
+// is recorded afterwards. It covers "late work": steps, timer runs and earlier limits that have already ended, and
+// ended after their due date. Work that ended on time is left alone, so a correction never makes it late.
 
-// correctEndedCase gives the late work of an ended case the later due dates, if any, that follow from the register
-// record made at the given time. It then lifts the expiries that they refute.
+// correctEndedCase applies a correction of the working calendar to a case that has already ended. The recorded
+// parameter is the time at which the district's configuration changed. If the change gives later due dates to work that
+// finished late, correctEndedCase adds an entry with the new dates. It also retracts the expiries that no longer apply.
 func (d *decider) correctEndedCase(recorded time.Time) error {
 	recalculations, err := d.recalculateForRecord(recorded)
 	if err != nil {
 		return err
 	}
-	if len(recalculations) == 0 { // the record is no new calendar, or that calendar gives no late work more time
+	if len(recalculations) == 0 { // the calendar did not change, or the change postpones no missed due date
 		return nil
 	}
 
-	// An entry sees only the records made strictly before it (law 1).
+	// Date the entry just after the change, because an entry sees only configuration that was recorded strictly before
+	// it (law 1 in package engine).
 	at := recorded.Add(calendar.Tick)
 	d.cal = d.calendars.CalendarAt(at)
 	e := d.draft(at, journal.Recomputed)
@@ -37,8 +40,9 @@ func (d *decider) correctEndedCase(recorded time.Time) error {
 	return d.retractCorrected()
 }
 
-// isLateWorkBehind reports whether a register record made since the last entry of an ended case, and before now,
-// affects the case.
+// isLateWorkBehind reports whether an ended case needs to be updated, because a correction of the working calendar
+// postpones a due date that the case missed. It considers the corrections recorded from the case's last entry until
+// now.
 func (d *env) isLateWorkBehind(now time.Time) bool {
 	if !d.c.HasLateWork() {
 		return false
@@ -48,7 +52,7 @@ func (d *env) isLateWorkBehind(now time.Time) bool {
 	for !recorded.IsZero() && recorded.Before(now) {
 		recalculations, err := d.recalculateForRecord(recorded)
 		if err != nil {
-			return true // DecideIn makes the same count, and returns the error
+			return true // so that DecideIn runs, repeats the calculation and returns the error
 		}
 		if len(recalculations) > 0 {
 			return true
@@ -58,7 +62,9 @@ func (d *env) isLateWorkBehind(now time.Time) bool {
 	return false
 }
 
-// recalculateForRecord is recalculateLateWork for the calendar that was recorded at the given time, if one was.
+// recalculateForRecord works out how one change to the district's configuration affects the due dates that the case
+// missed. The recorded parameter is the time of that change. It returns a timer change for each missed due date that
+// the new working calendar postpones, or nil if the calendar did not change.
 func (d *env) recalculateForRecord(recorded time.Time) ([]sla.Change, error) {
 	former := d.calendars.CalendarAt(recorded)
 	corrected := d.calendars.CalendarAt(recorded.Add(calendar.Tick))
@@ -70,8 +76,9 @@ func (d *env) recalculateForRecord(recorded time.Time) ([]sla.Change, error) {
 	return counter.recalculateLateWork(former)
 }
 
-// recalculateLateWork returns the later due dates that late work gets because d.cal replaces former.
-// A run that has ended is recounted only if a closure or a worked day has changed within it.
+// recalculateLateWork recalculates the due dates of work that finished late, after the working calendar has been
+// corrected. For example, recording a storm closure afterwards can give a late step one more day. It compares the
+// former calendar with the corrected one, d.cal, and returns a timer change for each due date that becomes later.
 func (d *env) recalculateLateWork(former *calendar.Calendar) (recalculations []sla.Change, err error) {
 	if !d.c.HasLateWork() {
 		return nil, nil
@@ -91,19 +98,23 @@ func (d *env) recalculateLateWork(former *calendar.Calendar) (recalculations []s
 	return recalculations, nil
 }
 
-// recalculateLateLimits appends the recounts that give the late work of one timer a later due date: of its past limits, and
-// then of its latest run.
+// recalculateLateLimits recalculates the due dates that a timer missed, after the working calendar has been corrected.
+// For each due date that becomes later, it appends a change to recalculations. It covers the limits that a restart or
+// an extension has replaced (timer.Past) and then, if the timer has stopped, its last limit.
+//
+// The corrected calendar is d.cal. The changed parameter lists the days on which the correction added, removed or
+// changed an office closure or an extra working day.
 func (d *env) recalculateLateLimits(
 	recalculations []sla.Change, timer *sla.Timer, changed []calendar.Date,
 ) ([]sla.Change, error) {
-	// position is as in sla.Change.Past: it counts the past limits from 1, and is 0 for the latest run.
+	// position is the value for sla.Change.Past: an index into timer.Past counted from 1, or 0 for the latest run.
 	recalculation := func(limit *sla.Timer, position int) error {
 		firstDay := d.cal.DateOf(limit.Started)
 		lastDay := d.cal.DateOf(limit.Stopped)
 		isWithin := func(day calendar.Date) bool { return firstDay <= day && day <= lastDay }
-		// A run that is over is excused by a changed closure or worked day within it, such as a storm closure that was
-		// entered afterwards. Otherwise an unrelated change, such as new weekly hours, could excuse old late work.
-		// A past limit of a run that is still active follows every change, as the running timer does.
+		// Recalculate a finished run only if one of its own days changed, as with a storm closure that was recorded
+		// afterwards. Otherwise an unrelated change, such as new weekly hours, could excuse old delays. An earlier
+		// limit of a run that is still active follows every change, as the running timer does.
 		if !timer.IsInRun(limit.Run) && !slices.ContainsFunc(changed, isWithin) {
 			return nil
 		}
@@ -142,7 +153,7 @@ func (d *env) recalculateLateLimits(
 	return recalculations, nil
 }
 
-// endedLimitDue returns the due date that d.cal gives a limit which has ended.
+// endedLimitDue recalculates, in the calendar d.cal, the due date of a timer t that has already ended.
 func (d *env) endedLimitDue(t *sla.Timer) (time.Time, error) {
 	if t.Limit.Until != "" {
 		return d.passedDateDue(t)
@@ -150,8 +161,11 @@ func (d *env) endedLimitDue(t *sla.Timer) (time.Time, error) {
 	return sla.Counter{Calendar: d.cal}.Due(t)
 }
 
-// passedDateDue returns the due date of an "until" limit without reading its field again. It moves only
-// if its date has become a closed day (Civil Code 2015 art. 148(5)).
+// passedDateDue recalculates a past due date after the working calendar has been corrected. It is for a timer whose
+// limit is a date field ("until FIELD").
+//
+// The due date is postponed only if the corrected calendar, d.cal, closes the office on that day (Civil Code 2015 art.
+// 148(5)). The calculation starts from t.Due, and not from the field's current value.
 func (d *env) passedDateDue(t *sla.Timer) (time.Time, error) {
 	if t.Due.IsZero() || d.c.Value(t.Limit.Until).Type != procedure.Date {
 		return t.Due, nil

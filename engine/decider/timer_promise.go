@@ -11,7 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// offerPromiseAlarm offers the next warning or the expiry of the promised date. A pause defers both.
+// offerPromiseAlarm finds the next warning or expiry for the new date that the office promised the applicant in an
+// apology for a delay. It stores that alarm in *first, unless *first holds an earlier alarm. There is no such alarm
+// while the timer is paused.
 func (d *decider) offerPromiseAlarm(first *alarm) error {
 	fold := &d.c.Fold
 	timer := d.c.ResultTimer()
@@ -20,7 +22,9 @@ func (d *decider) offerPromiseAlarm(first *alarm) error {
 		return nil
 	}
 
-	// The promise is counted as a limit that lasts until a date. Each new date gets its own warnings.
+	// Model the promise as a timer whose limit is a date, so that NextAlarm can be reused. The function given tells
+	// NextAlarm which warnings not to repeat. It ignores warnings about other dates, so that each newly promised date
+	// gets its own.
 	promise := sla.Timer{Name: timer.Name, Run: timer.Run, Limit: sla.Limit{Until: "promised"}, Due: promised}
 	promise.Expired = slices.ContainsFunc(fold.Deadlines, func(passed casefile.PassedDeadline) bool {
 		return passed.Class == journal.PromiseBroken && passed.Due.Equal(promised)
@@ -49,7 +53,9 @@ func (d *decider) offerPromiseAlarm(first *alarm) error {
 	return nil
 }
 
-// promiseWarnings returns those warnings of a timer that count back from a date, or else one a working day ahead.
+// promiseWarnings returns the warnings to give before a date that was promised in an apology for a delay. They are
+// those warnings of timer that come a fixed time before the due date. If there are none, the result is a single warning
+// one working day before.
 func promiseWarnings(timer *procedure.Timer) []sla.Warning {
 	warnings := slices.DeleteFunc(slices.Clone(timer.WarnAt), func(w sla.Warning) bool { return w.Percent > 0 || w.After })
 	if len(warnings) == 0 {
@@ -58,13 +64,15 @@ func promiseWarnings(timer *procedure.Timer) []sla.Warning {
 	return warnings
 }
 
-// promiseDate sets the promised date of every active timer if the move issues an apology for a delay and gives a date.
+// promiseDate handles a transition that issues an apology for a delay, which promises the applicant a new date. It
+// reads that date from the draft entry e, validates it, and appends to e a change that records the date on every active
+// deadline timer. For any other transition it does nothing.
 func (d *env) promiseDate(e *journal.Entry, way route) error {
 	if !way.issues(procedure.Apology) {
 		return nil
 	}
 	date := promisedFieldValue(e.Data, way.needs)
-	if date == nil { // the compiler makes an apology need a date (C33), but a form may waive what a move needs
+	if date == nil { // an apology must ask for a date (diagnostic C33), but a form's trial run may omit it
 		return nil
 	}
 
@@ -84,8 +92,11 @@ func (d *env) promiseDate(e *journal.Entry, way route) error {
 	return nil
 }
 
-// dueBeforePromise returns the due date after which an apology must promise the result, or zero if there is none.
-// It is the date before the move, so an apology that also extends the limit may promise the extended date.
+// dueBeforePromise returns the current due date of the case's result, or the zero time if there is none. An apology for
+// a delay must promise a later date than this.
+//
+// The transition that apologises may also extend the time limit. The result ignores that extension, so that the apology
+// can promise the extended due date.
 func (d *env) dueBeforePromise(now time.Time) time.Time {
 	timer := d.c.ResultTimer()
 	if timer == nil || d.isBeforeEdition6() {
@@ -95,19 +106,20 @@ func (d *env) dueBeforePromise(now time.Time) time.Time {
 		return timer.Due
 	}
 
-	// A pause defers the due date at least as far as if it ended now.
+	// The pause leaves the due date unknown. Use the earliest possible date, which results if the pause ends now.
 	resumed := *timer
 	resumed.Pauses = slices.Clone(timer.Pauses)
 	resumed.Apply(&sla.Change{Kind: sla.Resume}, now)
-	due, _ := sla.Counter{Calendar: d.cal}.Due(&resumed) // zero after an error
+	due, _ := sla.Counter{Calendar: d.cal}.Due(&resumed) // due is zero after an error
 	return due
 }
 
-// firstDateAfter returns the first date that ends after a due time. That is the same day if the office closes later.
+// firstDateAfter returns the first date whose working day ends after due. For example, if the office closes at 17:00, a
+// due time of Monday 10:00 gives Monday, and Monday 17:00 gives Tuesday.
 func (d *env) firstDateAfter(due time.Time) calendar.Date {
 	date := d.cal.DueDate(due)
 	end, err := d.cal.EndOf(date, calendar.Ending{})
-	if err != nil { // promisedTime refuses a date beyond the calendar
+	if err != nil { // outside the calendar; promisedTime refuses such a date
 		return date
 	}
 	if end.After(due) {
@@ -116,7 +128,9 @@ func (d *env) firstDateAfter(due time.Time) calendar.Date {
 	return date + 1
 }
 
-// checkPromiseAfterDue refuses a promise that announces no delay, because it would use up the only apology.
+// checkPromiseAfterDue refuses an apology for a delay if its promised date is not after the current due date. Such an
+// apology announces no delay, and would waste the only apology that the office may send. The refusal includes the
+// earliest acceptable date.
 func (d *env) checkPromiseAfterDue(date *journal.FieldValue, now time.Time) error {
 	due := d.dueBeforePromise(now)
 	if due.IsZero() {
@@ -126,7 +140,7 @@ func (d *env) checkPromiseAfterDue(date *journal.FieldValue, now time.Time) erro
 	first := d.firstDateAfter(due)
 	isAfterDue := date.Value.Time.After(due)
 	if date.Value.Type == procedure.Date {
-		promised, _ := calendar.ParseDate(date.Value.Text) // parseValue has checked the text
+		promised, _ := calendar.ParseDate(date.Value.Text) // parseValue has validated the text
 		isAfterDue = promised >= first
 	}
 	if isAfterDue {
@@ -138,7 +152,9 @@ func (d *env) checkPromiseAfterDue(date *journal.FieldValue, now time.Time) erro
 	return blame(refusal, date.Name, casefile.Invalid)
 }
 
-// boundPromise raises the lower bound of an apology's date to the one that checkPromiseAfterDue enforces.
+// boundPromise sets field.Min on the form field for the new date in an apology for a delay. The minimum is after the
+// current due date and not in the past, so that the form rejects what checkPromiseAfterDue would refuse. If the case
+// has no due date, field is unchanged.
 func (d *env) boundPromise(field *Field, now time.Time) {
 	switch due := d.dueBeforePromise(now); {
 	case due.IsZero():
@@ -149,7 +165,9 @@ func (d *env) boundPromise(field *Field, now time.Time) {
 	}
 }
 
-// isOnlyForApology reports whether a move needs an input for an apology, and on no branch without one.
+// isOnlyForApology reports whether a transition needs the named input only when it issues an apology for a delay. At
+// least one branch must ask for the input, and every such branch must issue an apology. A form uses this to recognise
+// the field for the newly promised date.
 func isOnlyForApology(transition *procedure.Transition, name string) bool {
 	isNeeded := false
 	for i := range transition.Branches {
@@ -165,7 +183,8 @@ func isOnlyForApology(transition *procedure.Transition, name string) bool {
 	return isNeeded
 }
 
-// promisedFieldValue returns the date that an apology promises, or nil. It is the first date or instant that the move needs.
+// promisedFieldValue finds the new date that an apology for a delay promises. The needs function says which fields the
+// apology accepts. The result is the first such field in data that holds a date or an instant, or nil if there is none.
 func promisedFieldValue(data []journal.FieldValue, needs func(name string) bool) *journal.FieldValue {
 	for i := range data {
 		fieldValue := &data[i]
@@ -177,8 +196,9 @@ func promisedFieldValue(data []journal.FieldValue, needs func(name string) bool)
 	return nil
 }
 
-// promisedTime returns when a promised date is due. It refuses one beyond the calendar, because the apology would
-// then promise nothing, and its slip would repeat the date that is being missed.
+// promisedTime converts the date promised in an apology for a delay to a deadline. It refuses a date beyond the end of
+// the working calendar. Such a date has no deadline, so the printed apology would only repeat the due date that is
+// being missed.
 func (d *env) promisedTime(date *journal.FieldValue) (time.Time, error) {
 	promised, err := d.valueDue(date.Value, calendar.Ending{})
 	if err != nil {
@@ -190,8 +210,12 @@ func (d *env) promisedTime(date *journal.FieldValue) (time.Time, error) {
 	return promised, nil
 }
 
-// addPromise adds a timer's promised date to the draft. The promise is timely on a day before the due date. A timer
-// without one, such as a timer that was paused with time left, has none to miss.
+// addPromise records on a timer the new date that an apology for a delay promises. It appends the change to the draft
+// entry e.
+//
+// The change also records whether the apology is timely, because a late apology can be reported as a finding. It is
+// timely if it is made before the day on which the timer is due. It is also timely if the timer has no due date, as
+// when it was paused with time left.
 func (d *env) addPromise(e *journal.Entry, timer *sla.Timer, promised time.Time) {
 	e.TimerChanges = append(e.TimerChanges, sla.Change{
 		Timer:    timer.Name,
@@ -202,8 +226,12 @@ func (d *env) addPromise(e *journal.Entry, timer *sla.Timer, promised time.Time)
 	})
 }
 
-// correctPromise gives the timers the new date if the draft corrects that of an apology. Slips and applicants read the
-// date from the timers, so it refuses a correction that they would not show.
+// correctPromise handles a correction that changes the date promised in an apology for a delay. Printed forms and the
+// applicant's pages read that date from the timers, so it appends timer changes with the new date to the draft entry.
+// For other corrections it does nothing.
+//
+// It refuses the correction if the old promise has passed or no longer applies. The new date must be in the future, and
+// after the due date.
 func (d *env) correctPromise(draft *journal.Entry) error {
 	old := promisedFieldValue(d.c.Data, d.wasNeededByApology)
 	if old == nil {
@@ -215,7 +243,7 @@ func (d *env) correctPromise(draft *journal.Entry) error {
 	}
 
 	var timers []*sla.Timer
-	var due, expected time.Time // the last due date, and the date that the applicant has now
+	var due, expected time.Time // the latest due date, and the date that the applicant now expects
 	for i := range d.c.Timers {
 		if timer := &d.c.Timers[i]; timer.Active && !timer.Promised.IsZero() {
 			timers = append(timers, timer)
@@ -223,7 +251,7 @@ func (d *env) correctPromise(draft *journal.Entry) error {
 			expected = calendar.Later(expected, calendar.Later(timer.Due, timer.Promised))
 		}
 	}
-	// A promise that was broken stays so, because a correction must not hide lateness.
+	// A broken promise cannot be corrected, because that would hide the delay.
 	if len(timers) == 0 || expected.Before(draft.At) {
 		return d.refuse(casefile.CodeTimer, textPromiseOver, date.Name)
 	}
@@ -235,7 +263,7 @@ func (d *env) correctPromise(draft *journal.Entry) error {
 	switch {
 	case !promised.After(draft.At):
 		return d.refuse(casefile.CodePastDate, textPastDate(d.titleOf(date.Name)), date.Name)
-	case promised.Before(due): // the slip would show the due date instead
+	case promised.Before(due): // the printed apology shows the later of the two dates, so this date would not appear
 		return d.refuse(casefile.CodeTimer, textPromiseEarly, date.Name)
 	}
 	if err := d.checkPromiseAfterDue(date, draft.At); err != nil {
@@ -248,7 +276,8 @@ func (d *env) correctPromise(draft *journal.Entry) error {
 	return nil
 }
 
-// wasNeededByApology reports whether the case has made a move that may issue an apology and takes the named value.
+// wasNeededByApology reports whether the named field may hold the date promised in an earlier apology for a delay. That
+// is so if the case has made a transition that accepts the field and can issue an apology.
 func (d *env) wasNeededByApology(name string) bool {
 	takesIt := func(transition *procedure.Transition) bool {
 		return casefile.CountOf(d.c.EventCounts, transition.Event) > 0 && transition.MayIssue(procedure.Apology) && transition.AcceptsInput(name)

@@ -8,32 +8,33 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// allowedOf returns the working minutes that a share of the total gives a step which begins at start. limit must be a
-// share, and total is the procedure's timer as it is at start. A share is a row of the published table
-// that divides the total among the steps; see [sla.Limit].
+// allowedOf converts a step's share of the case's total time into working minutes (at least 1). Shares come from a
+// published table that divides the total among the steps; see [sla.Limit]. The start parameter is when the step begins,
+// and total is the timer for the whole case at that time.
 //
-// While the total runs towards a due date, the steps are fitted into it. If it holds fewer office hours than the rows
-// add up to, each row with a time shrinks in that proportion, rounded down to a minute. A row without a time gets what
-// is left of the total or, if not a minute is left, its published time, which is the whole limit of the total.
-// A share gives at least one minute.
+// If the case has less working time than the shares add up to, each share shrinks in proportion, rounded down. For
+// example, if the shares add up to 40 hours and the case has 32, a share of 10 hours becomes 8.
+//
+// A step without its own share (limit.IsRest) gets the time that the case has left. If none is left, it gets the case's
+// whole limit, so that it is not overdue at once.
 func (d *env) allowedOf(limit sla.Limit, total *sla.Timer, start time.Time) sla.Limit {
 	minutes := limit.PublishedMinutes(total.Limit)
 	switch {
 	case !total.Active || total.Due.IsZero():
-		// The total has not started, has stopped, or has no due date, as in a pause. There is then no date to keep, so
-		// the published time applies.
+		// total has not started, has stopped, or has no due date, as in a pause. There is no date to meet, so use the
+		// published time.
 	case limit.IsRest:
-		// If earlier steps have used the total up, the published time stays. What is left would make this step's holder
-		// overdue at once for the delay of others.
+		// If earlier steps have used up the total, keep the published time. Otherwise this step's assignee would be
+		// overdue at once because of other people's delays.
 		left := d.cal.Between(start, calendar.Later(start, total.Due))
 		if left >= time.Minute {
 			minutes = int64(left / time.Minute)
 		}
 	default:
-		// Of is the sum of the rows. If the total holds at least that much, the published time fits and stays.
+		// limit.Of is the sum of all the shares. Shrink this share only if the total has less time than that.
 		if available := d.officeMinutesOfTotal(total); available < limit.Of {
 			hi, lo := bits.Mul64(uint64(limit.N), uint64(available))
-			scaled, _ := bits.Div64(hi, lo, uint64(limit.Of)) // cannot overflow, because available is less than Of
+			scaled, _ := bits.Div64(hi, lo, uint64(limit.Of)) // cannot overflow, because available < limit.Of
 			minutes = int64(scaled)
 		}
 	}
@@ -41,13 +42,17 @@ func (d *env) allowedOf(limit sla.Limit, total *sla.Timer, start time.Time) sla.
 	return sla.Limit{Limit: calendar.Limit{N: max(minutes, 1), Unit: calendar.WorkingMinute}}
 }
 
-// shareOfNewTotal returns what the current step's share gives it once total replaces oldTotal. base is what the share
-// has given so far. Neither includes the step's extensions.
+// shareOfNewTotal recalculates the limit of the current step, which the procedure declares as a share of the case's
+// total time. It is needed when a correction or a migration changes that total.
+//
+// The share parameter is the declared share, and base is the limit that the share gave before the change. Neither base
+// nor the result includes the step's extensions. The oldTotal and total parameters are the timer for the whole case,
+// before and after the change.
 func (d *decider) shareOfNewTotal(share, base sla.Limit, oldTotal, total *sla.Timer) sla.Limit {
 	step := &d.c.StepTimer
 
-	// The rest gains or loses what the total does. Working it out anew would count the step's pauses and extensions
-	// twice, because the due date of the total has them too.
+	// A step that gets the rest of the total gains or loses as much as the total does. Calculating it from scratch
+	// would count the step's pauses and extensions twice, because the total's due date includes them too.
 	oldRest := d.counter().WorkingMinutes(step.Started, oldTotal.Due)
 	newRest := d.counter().WorkingMinutes(step.Started, total.Due)
 	if share.IsRest && oldRest > 0 && newRest > 0 {
@@ -57,7 +62,8 @@ func (d *decider) shareOfNewTotal(share, base sla.Limit, oldTotal, total *sla.Ti
 	return d.counter().LeftOf(d.allowedOf(share, total, step.Started), step.Balance)
 }
 
-// officeMinutesOfTotal returns the office minutes from the start of a timer to its due date, without its pauses.
+// officeMinutesOfTotal returns how many working minutes the office has for the whole case. It counts from the start of
+// the case's overall timer to its due date, excluding pauses.
 func (d *env) officeMinutesOfTotal(total *sla.Timer) int64 {
 	officeTime := d.cal.Between(total.Started, total.Due)
 	for _, pause := range total.Pauses {

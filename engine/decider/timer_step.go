@@ -8,11 +8,15 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// A step has one allowance. A case that enters the step again gets what its earlier visits have left, and so does the
-// replacement of a voided case. Every step has new time once a deadline starts afresh, or the result is reissued.
+// This file gives each step a single time budget across all visits. A case that enters a step again gets only the time
+// that its earlier visits left unused. The same applies to a case that replaces a voided (cancelled) case. Every step
+// gets its full time again when a deadline timer restarts or the result is reissued.
 
-// hasOneBudget reports whether the visits to a state add up. They do in work, here or at another office, unless the
-// state ends by itself at expiry: a return would then trigger that move, which may be a silent approval.
+// hasOneBudget reports whether repeated visits to state share a single time budget, so that a case which comes back
+// gets only the unused time. That applies to states in which this office or another office works.
+//
+// A state that the case leaves automatically when its time expires is an exception. Coming back with no time left would
+// trigger that transition, which may be an approval by default.
 func hasOneBudget(state *procedure.State) bool {
 	endsAtExpiry := func(transition *procedure.Transition) bool {
 		return transition.Automatic() && transition.After.Kind == procedure.TriggerExpiry && !staysInState(transition)
@@ -20,7 +24,11 @@ func hasOneBudget(state *procedure.State) bool {
 	return (state.Works() || state.At != "") && !slices.ContainsFunc(state.Transitions, endsAtExpiry)
 }
 
-// visitLimit returns the limit of the visit that the draft begins, and the balance from which it comes, if any.
+// visitLimit returns the time limit for the step that the draft entry enters. The to parameter is that step, and
+// declared is the procedure's limit for it.
+//
+// A case that returns to a step may get only the time that its earlier visits left unused. The Balance then records the
+// time allowed and the time used. Otherwise the Balance is zero.
 func (d *decider) visitLimit(
 	draft *journal.Entry, declared sla.Limit, to *procedure.State,
 ) (sla.Limit, sla.Balance, error) {
@@ -38,14 +46,19 @@ func (d *decider) visitLimit(
 	return limit, sla.Balance{}, err
 }
 
-// visitsToCount returns the case's visits from the first to the state that the draft enters, or nil if that state gets
-// new time.
+// visitsToCount is used when a case returns to a step and gets only the time that it left unused there. It returns the
+// case's earlier visits to all states, starting with its first visit to that step. The caller works out from them how
+// much time is already spent.
+//
+// The to parameter is the step that the draft entry enters. The result is nil if the step gets its full time, as on a
+// first visit.
 func (d *decider) visitsToCount(draft *journal.Entry, declared sla.Limit, to *procedure.State) []sla.StateVisit {
 	if d.isEdition4() || !hasOneBudget(to) || d.c.RenewsSteps(draft) {
 		return nil
 	}
 	if declared.IsRest {
-		// While the total runs and has time left, the earlier visits have been taken off it already.
+		// This step gets whatever is left of the case's total time. While some is left, it already reflects the earlier
+		// visits, so do not subtract them again.
 		if total := d.draftTimer(draft, d.m.TotalName()); total.Active && total.Due.After(draft.EffectiveAt()) {
 			return nil
 		}

@@ -12,34 +12,47 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Assumptions are the assumptions of a [WhatIf]. A zero field keeps what the journal records.
+// Assumptions describes the hypothetical situation that [WhatIf] evaluates. A zero field means that the facts in the
+// journal apply.
 type Assumptions struct {
-	// Machine is the version whose limits apply. States and timers are matched by name, after the maps of the
-	// case's migrations.
+	// Machine is the procedure version whose time limits apply instead of the recorded limits. States and timers are
+	// matched by name, taking into account the states that the case's migrations renamed.
 	Machine *procedure.Machine
-	// Timers are timers of Machine that the case's own version lacks, or starts, pauses or stops in other states.
-	// They are run over the case's visits. A wait that Machine does not have pauses them.
+	// Timers lists those timers of Machine that the journal cannot supply, so that [WhatIf] simulates them from the
+	// states that the case visited. A timer belongs here if the case's own version lacks it, or starts, pauses or stops
+	// it in other states.
+	//
+	// A simulated timer also pauses in any waiting state that Machine does not have.
 	Timers []*procedure.Timer
-	// Calendar replaces every calendar of the case.
+	// Calendar replaces every working calendar that the case used.
 	Calendar *calendar.Calendar
-	// Without holds the sequence numbers of corrections whose values and effects on timers are ignored.
+	// Without holds the sequence numbers of correction entries to ignore: their field values and timer changes are not
+	// applied.
 	Without []int64
 }
 
-// WhatIfRun is one visit of a case, or one run of a declared timer, counted under other premises.
+// WhatIfRun is the result of [WhatIf] for one run of a timer, from its start to its stop. Each visit to a state is one
+// run of the step timer.
 type WhatIfRun struct {
-	// Timer is a declared timer's name or sla.Step. State is the state of a visit.
+	// Timer is the name of a declared timer, or [sla.StepTimer]. For the step timer, State is the state that was
+	// visited.
 	Timer, State string
-	// WasLate is what the case's timer says, and WouldBeLate what the premises give.
+	// WasLate reports whether the run was actually late, and WouldBeLate whether it would be late under the
+	// [Assumptions].
 	WasLate, WouldBeLate bool
 }
 
-// WhatIf recomputes the timer runs of a journal that were not undone, in the order in which they started, and then
-// those of p.Timers. It takes the times of starts, pauses, extensions and ends from the journal. A run that has not
-// ended is counted until now. c is the case that the entries give.
+// WhatIf works out whether a case would have been late under different assumptions, such as another calendar or
+// procedure version. An audit uses it to find changes that made a late case appear on time.
 //
-// It fails if [casefile.Apply] rejects an entry, if the calendar of a run is missing, or if that calendar rejects the input of a
-// count. A limit that ends beyond the calendar is no error, and has no due date.
+// The entries are the case's journal, and c is the case that results from them. The times of starts, pauses, extensions
+// and stops are taken from the journal. A timer that has not stopped is counted until now.
+//
+// The result has an element for each run of a timer, from its start to its stop, in order of starting. The simulated
+// runs of p.Timers come last. Runs that were undone are left out, and so are recorded timers that set no deadline.
+//
+// WhatIf fails if [casefile.Apply] rejects an entry, if a calendar that the case used is not available, or if a due
+// date cannot be calculated. A due date beyond the end of the calendar is not an error, and is never missed.
 func WhatIf(
 	p Assumptions, calendars casefile.Calendars, c *casefile.Case, entries []journal.Entry, now time.Time,
 ) ([]WhatIfRun, error) {
@@ -48,7 +61,7 @@ func WhatIf(
 		return nil, err
 	}
 
-	// The runs as they really went tell what the premises have changed.
+	// If corrections are ignored, read the journal again with them, to have the actual runs for comparison.
 	actual := &counter
 	if len(p.Without) > 0 {
 		actual = &whatIfCounter{decider: decider{env: env{c: new(casefile.Case)}}}
@@ -82,20 +95,24 @@ func WhatIf(
 	return all, nil
 }
 
-// whatIfCounter applies a journal entry by entry, and collects the runs of its timers. Its machine, if any, is the
-// tried version: the one whose limits apply instead of the recorded ones.
+// whatIfCounter holds the state of a call of [WhatIf]. It replays a journal to collect the runs of the case's timers,
+// where a run lasts from a timer's start to its stop. It then judges whether each run would have been late under the
+// Assumptions.
+//
+// Names that contain "tried" refer to Assumptions.Machine, the procedure version whose limits replace the recorded
+// limits.
 type whatIfCounter struct {
 	decider
 	Assumptions
-	runs       []*recordedRun   // in the order in which they started
-	migrations []*journal.Entry // all those of the journal, in order
+	runs       []*recordedRun   // in order of starting
+	migrations []*journal.Entry // the journal's migration entries, in order
 
-	actualCalendar *calendar.Calendar // of the run that is being judged, whatever the premises say
+	actualCalendar *calendar.Calendar // the calendar that the run being judged really used
 }
 
-// readJournal collects the runs of a journal.
+// readJournal replays entries, and collects the runs of the case's timers in w.runs.
 func (w *whatIfCounter) readJournal(entries []journal.Entry) error {
-	// The migrations come first, because a later one may rename the state of an earlier visit.
+	// Collect the migrations first, because a later migration may rename a state that was visited earlier.
 	for i := range entries {
 		if e := &entries[i]; e.Migration != nil {
 			w.migrations = append(w.migrations, e)
@@ -110,23 +127,24 @@ func (w *whatIfCounter) readJournal(entries []journal.Entry) error {
 	return nil
 }
 
-// stateEntered returns the name that the tried version has for the state which an entry enters.
+// stateEntered returns the name of the state that the entry enters, translated into the procedure version that [WhatIf]
+// assumes. The result differs from e.To if one of the case's migrations renamed the state.
 func (w *whatIfCounter) stateEntered(e *journal.Entry) string {
-	// Without a migration, nothing records that two versions name a state differently.
+	// Only a migration records that two versions name a state differently.
 	if w.Machine == nil || len(w.migrations) == 0 {
 		return e.To
 	}
 	split := w.migrationsBeforeTried()
 	name := e.To
 
-	// An entry from before the tried version needs the renames up to that version.
+	// If e is from an earlier version than w.Machine, apply the renames up to w.Machine.
 	for _, migration := range w.migrations[:split] {
 		if migration.Seq > e.Seq {
 			name = migration.Migration.States.Rename(name)
 		}
 	}
 
-	// An entry from after it needs the renames since then undone, the latest first.
+	// If e is from a later version, undo the renames since w.Machine, the latest first.
 	for _, migration := range slices.Backward(w.migrations[split:]) {
 		if migration.Seq < e.Seq {
 			name = migration.Migration.States.Former(name)
@@ -135,8 +153,12 @@ func (w *whatIfCounter) stateEntered(e *journal.Entry) string {
 	return name
 }
 
-// migrationsBeforeTried returns how many of the case's migrations precede the tried version. A version that the case
-// never left is taken to have the latest names, unless it is older than the first version of the case.
+// migrationsBeforeTried places the procedure version that [WhatIf] assumes (w.Machine) in the case's history. It
+// returns how many of the case's migrations come before that version, so that the caller can translate state names. For
+// example, if the case migrated from version 1 to 2 and then to 3, the result for version 2 is 1.
+//
+// A version that the case never used counts as coming first if it is older than the case's first version, and otherwise
+// as coming last. w.migrations must not be empty.
 func (w *whatIfCounter) migrationsBeforeTried() int {
 	leavesTried := func(e *journal.Entry) bool { return e.Migration.From == w.m.Version }
 	if index := slices.IndexFunc(w.migrations, leavesTried); index >= 0 {
@@ -151,51 +173,56 @@ func (w *whatIfCounter) migrationsBeforeTried() int {
 	return len(w.migrations)
 }
 
-// recordedRun is what a journal records about one run of a timer.
+// recordedRun holds what [WhatIf] needs to know about one run of a timer, from its start to its stop. A run of the step
+// timer is called a visit, because it covers one stay in a state.
 type recordedRun struct {
 	WhatIfRun
-	seq      int64            // the entry that started it
-	timer    sla.Timer        // as it was last
-	calendar string           // the version under which it was last counted
-	end      time.Time        // zero while it lasts
-	isWait   bool             // it is a visit in which the case waited
-	stays    []*journal.Entry // of a visit: the moves that stayed in its state
+	seq      int64            // the entry that started the run
+	timer    sla.Timer        // the timer's last state in this run
+	calendar string           // the version of the calendar that last gave the run's due date
+	end      time.Time        // zero if the run has not ended
+	isWait   bool             // the run is a visit to a waiting state
+	stays    []*journal.Entry // for a visit: the transitions that stayed in the state
 
-	// acceptsTransfer means that the visit began with the acceptance of a case that counts from its arrival.
+	// acceptsTransfer means that the visit began when the office accepted a case transferred from another district. The
+	// deadlines of such a case count from its arrival.
 	acceptsTransfer bool
 
-	// isUnknown means that the tried version has no such state or timer, or a limit that the journal cannot determine.
-	// WouldBeLate then equals WasLate.
+	// isUnknown means that the run cannot be recalculated: the assumed procedure version has no such state or timer, or
+	// the journal lacks the data to determine its limit. WouldBeLate then equals WasLate.
 	isUnknown bool
 
 	recorded    sla.Limit       // the limit in the journal, without extensions
-	tried       sla.Limit       // the limit that the tried version gives instead
-	date        procedure.Value // of a limit that lasts until a field's date
-	timerLimits []sla.Limit     // of a visit: what each of Premises.Timers would get if it started with it
+	tried       sla.Limit       // the limit under the assumed procedure version
+	date        procedure.Value // the field's value, if the limit is a date field
+	timerLimits []sla.Limit     // for a visit: the limit of each of Assumptions.Timers, if it started here
 
 	extensions []extension
-	replaced   []replacedLimit // since the limit was last corrected
+	replaced   []replacedLimit // limits that migrations replaced since the last correction
 
-	// actual is the same run with no correction ignored. It is nil for one of Premises.Timers.
+	// actual is the same run with no correction ignored. It is nil for a run of one of Assumptions.Timers.
 	actual *recordedRun
 }
 
-// replacedLimit is the limit, without extensions, that a run had until a migration.
+// replacedLimit is the time limit, without extensions, that a timer had until a migration to another procedure version
+// replaced it.
 type replacedLimit struct {
 	limit     sla.Limit
 	migration *journal.Entry
 }
 
-// extension is time that an entry added to a run.
+// extension records, for [WhatIf], that a journal entry gave a timer more time. The seq field is the entry's sequence
+// number.
 type extension struct {
 	seq   int64
 	at    time.Time
 	added calendar.Limit
-	// recorded and tried are those of the run at that time. A migration or a correction may have changed them since.
+	// The timer's limits when the extension was granted: recorded is the limit in the journal, and tried is the limit
+	// under the assumed procedure version. A migration or a correction may have changed them since.
 	recorded, tried sla.Limit
 }
 
-// run returns the record of a timer's current run. It returns nil if there is none, or if t is nil.
+// run returns the element of w.runs for the current run of t. It returns nil if there is none, or if t is nil.
 func (w *whatIfCounter) run(t *sla.Timer) *recordedRun {
 	if t == nil {
 		return nil
@@ -208,7 +235,8 @@ func (w *whatIfCounter) run(t *sla.Timer) *recordedRun {
 	return nil
 }
 
-// step notes what an entry does to the runs, and applies it to the case.
+// step replays one journal entry for [WhatIf]. It records the entry's effect on timers in w.runs, and then applies the
+// entry to the case.
 func (w *whatIfCounter) step(e *journal.Entry) error {
 	e = w.withoutIgnoredEffects(e)
 	for i := range e.TimerChanges {
@@ -220,7 +248,7 @@ func (w *whatIfCounter) step(e *journal.Entry) error {
 		}
 	}
 
-	// A take-back or a reopening cancels the runs and extensions of every entry from TakesBack on.
+	// Undoing a transition or reopening the case cancels the runs and extensions of every entry from e.TakesBack on.
 	if e.Kind == journal.TakenBack || e.Kind == journal.Reopened {
 		w.drop(func(seq int64) bool { return seq >= e.TakesBack })
 	}
@@ -232,17 +260,19 @@ func (w *whatIfCounter) step(e *journal.Entry) error {
 	return nil
 }
 
-// withoutIgnoredEffects returns the entry, or a copy of it that lacks the effects of the corrections in
-// Premises.Without.
+// withoutIgnoredEffects lets [WhatIf] replay a journal as if some corrections had never been made. If
+// Assumptions.Without lists the entry, it returns a copy without the field values and timer changes. The entry itself
+// is not modified.
 func (w *whatIfCounter) withoutIgnoredEffects(e *journal.Entry) *journal.Entry {
 	if slices.Contains(w.Without, e.Seq) {
 		e = new(*e)
 		e.Data = nil
-		e.Place = "" // so the case keeps its classes
+		e.Place = "" // with Place empty, the entry leaves the district classes, which select limits, unchanged
 		e.TimerChanges = nil
 	}
 
-	// A migration only repeats the limit of a finished timer, which an ignored entry may have set.
+	// For a timer that has stopped or expired, a migration only repeats the existing limit. Drop that change, because
+	// the limit may come from an ignored correction.
 	if e.Kind == journal.Migrated && len(w.Without) > 0 {
 		e = new(*e)
 		e.TimerChanges = slices.DeleteFunc(slices.Clone(e.TimerChanges), w.isOfFinishedTimer)
@@ -250,7 +280,8 @@ func (w *whatIfCounter) withoutIgnoredEffects(e *journal.Entry) *journal.Entry {
 	return e
 }
 
-// updateCurrentRuns copies each timer of the case into the record of its current run.
+// updateCurrentRuns saves the current state of each of the case's timers in w.runs. [WhatIf] calls it after each
+// replayed entry, because the case forgets a timer's earlier state when the timer starts again.
 func (w *whatIfCounter) updateCurrentRuns() {
 	for _, timer := range append([]sla.Timer{w.c.StepTimer}, w.c.Timers...) {
 		run := w.run(&timer)
@@ -259,7 +290,7 @@ func (w *whatIfCounter) updateCurrentRuns() {
 		}
 
 		run.timer = timer
-		run.timer.Pauses = slices.Clone(timer.Pauses) // the case reuses its slice for the next run
+		run.timer.Pauses = slices.Clone(timer.Pauses) // the case reuses this slice for the next run
 		run.end = timer.Stopped
 		if timer.Active {
 			run.calendar = w.c.Calendar
@@ -268,11 +299,12 @@ func (w *whatIfCounter) updateCurrentRuns() {
 	}
 }
 
-// noteChange notes a change of a timer that has not been applied yet.
+// noteChange is part of the journal replay in [WhatIf]. It records one of the entry's timer changes in w.runs, which
+// has an element for each start of a timer. It must be called before the entry is applied to the case.
 func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 	timer := w.c.Timer(change.Timer)
 	if e.Opening != nil {
-		// The case has no timers yet, but the opening may change one that it has just inherited.
+		// The case has no timers yet, but the opening may change a timer that it inherits from a voided case.
 		timer = e.Opening.Predecessor.InheritedTimer(change.Timer)
 	}
 	run := w.run(timer)
@@ -284,25 +316,28 @@ func (w *whatIfCounter) noteChange(e *journal.Entry, change *sla.Change) {
 		w.inherit(e, change)
 	case sla.Recalculate:
 		w.noteRecalculation(e, change)
-	case sla.Backdate: // it counts even a stopped run under the calendar of its own time
+	case sla.Backdate: // a corrected time of receipt recounts even a stopped run, in the calendar of e
 		if run != nil && !change.Due.Equal(change.OldDue) {
 			run.calendar = e.Calendar
 		}
 	default:
-		if run != nil { // a period has no run here, nor has an inherited timer that had stopped; see inherit
+		if run != nil { // nil for a timer that sets no deadline, or was inherited after it stopped
 			w.noteNewLimit(e, change, run)
 		}
 	}
 }
 
-// noteStart adds the run that a change starts, and ends the timer's previous run, which may be nil.
+// noteStart records that a timer starts while [WhatIf] replays a journal. It appends a run, which covers the time from
+// this start to the timer's stop, to w.runs.
+//
+// The previous parameter is the same timer's preceding run, or nil. If that run has not ended yet, it ends when the
+// entry takes effect.
 func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous *recordedRun) {
-	if change.IsPeriod { // it makes nobody late, so it needs no what-if
+	if change.IsPeriod { // this timer sets no deadline, so it can never be late
 		return
 	}
 
-	// The journal records no stop for a visit that another one follows, so this start is what ends it. A run that was
-	// stopped has its end already.
+	// The journal records no stop for a step that is followed by another step, so the new start marks its end.
 	if previous != nil && previous.end.IsZero() {
 		previous.end = e.EffectiveAt()
 	}
@@ -317,23 +352,27 @@ func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous
 	w.runs = append(w.runs, run)
 	w.choose(run, e, change.Limit)
 
-	// A guard reads the case as it stands at this entry, which runOverVisits no longer has. So choose here the limit
-	// that each of its timers would get if it started with this run.
+	// Choose now the limit that each of w.Timers would get if it started here. The limit's conditions read the case as
+	// it is at this entry, and that state is gone when runOverVisits needs the limit.
 	for _, declared := range w.Timers {
 		w.setFacts(e, e.To, e.EffectiveAt())
-		// The limit is zero, and so without a due date, if a guard cannot be evaluated.
+		// If a condition cannot be evaluated, the limit is zero and the timer is never due.
 		_, limit, _ := w.chooseLimit(&declared.Within)
 		run.timerLimits = append(run.timerLimits, limit)
 	}
 }
 
-// noteNewLimit notes a change that gives a run another limit or more time. It ignores any other change.
+// noteNewLimit records, for [WhatIf], a change to a timer's limit: a correction, a migration or an extension. It
+// updates the given run of that timer, and ignores other kinds of change.
 func (w *whatIfCounter) noteNewLimit(e *journal.Entry, change *sla.Change, run *recordedRun) {
 	switch change.Kind {
 	case sla.Correct:
 		w.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 		run.replaced = nil
-		if w.m == nil && change.BaseLimit == change.Limit { // the recorded limit now includes them; see refitRest
+		// A correction whose Limit equals its BaseLimit has no separate extensions. Any earlier extensions are part of
+		// the new limit (see refitRest), so do not count them twice. If another procedure version is assumed, keep
+		// them, because that version's limit does not include them.
+		if w.m == nil && change.BaseLimit == change.Limit {
 			run.extensions = nil
 		}
 	case sla.Migrate:
@@ -346,7 +385,9 @@ func (w *whatIfCounter) noteNewLimit(e *journal.Entry, change *sla.Change, run *
 	}
 }
 
-// correctExtension replaces or removes the extension that a change names. The change is not applied yet.
+// correctExtension applies a timer change that corrects the amount of an earlier extension, as when 30 days were
+// granted instead of 3. An amount of zero removes the extension. It must be called before the change is applied to
+// run.timer.
 func (run *recordedRun) correctExtension(change *sla.Change) {
 	for i, ext := range slices.Backward(run.extensions) {
 		if ext.seq != change.Extension {
@@ -360,18 +401,23 @@ func (run *recordedRun) correctExtension(change *sla.Change) {
 		return
 	}
 
-	// The run is a step that began after the extension, so that time was a part of the limit with which it started.
+	// The extension is not in the list, so the run is a step that began after the extension. The extra time is part of
+	// the limit with which the step started.
 	run.recorded.N += change.Limit.N - run.timer.Limit.N
 }
 
-// isOfFinishedTimer reports whether a change concerns a timer that has stopped or run out.
+// isOfFinishedTimer reports whether change concerns a timer that has stopped or expired.
 func (w *whatIfCounter) isOfFinishedTimer(change sla.Change) bool {
 	t := w.c.Timer(change.Timer)
 	return t != nil && (t.Expired || !t.Active)
 }
 
-// inherit notes a timer that an opening takes over while it runs, with the extensions of that run. A timer that had
-// stopped is judged in the voided case.
+// inherit records a running timer that the case takes over at its opening, because it replaces a voided (cancelled)
+// case. A timer that had already stopped is skipped, because [WhatIf] judges it as part of the voided case.
+//
+// It appends the timer to w.runs, together with the extensions that the voided case granted. Each extension is stored
+// with the timer's limit at that time, which includes the earlier extensions. Those are subtracted, because [WhatIf]
+// keeps limits and extensions apart.
 func (w *whatIfCounter) inherit(e *journal.Entry, change *sla.Change) {
 	if e.Opening == nil {
 		return
@@ -391,11 +437,13 @@ func (w *whatIfCounter) inherit(e *journal.Entry, change *sla.Change) {
 		unextended := past.Limit
 		unextended.N = max(unextended.N-addedBefore, 1)
 		run.extensions = append(run.extensions, extension{e.Seq, past.Stopped, past.Added, unextended, run.tried})
-		addedBefore += max(past.Added.N, 1) // "same day" may have an N of 0
+		addedBefore += max(past.Added.N, 1) // an N of 0, as in "same day", means 1
 	}
 }
 
-// noteRecalculation counts a finished run under the calendar of the entry that recounts it, and from its time of receipt.
+// noteRecalculation handles, for [WhatIf], an entry that recalculates a past due date of a timer, as after a correction
+// of the calendar. It makes the matching element of w.runs use the entry's calendar. If the entry corrects when the
+// application was received, the timer's start is adjusted too.
 func (w *whatIfCounter) noteRecalculation(e *journal.Entry, change *sla.Change) {
 	if run := w.run(&sla.Timer{Name: change.Timer, Run: change.Run}); run != nil {
 		run.calendar = e.Calendar
@@ -405,11 +453,14 @@ func (w *whatIfCounter) noteRecalculation(e *journal.Entry, change *sla.Change) 
 	}
 }
 
-// choose sets the recorded limit of a run, and the limit that the tried version gives it by the facts of an entry.
-// It marks the run as unknown if that limit cannot be determined.
+// choose sets the two time limits that [WhatIf] compares for one run of a timer. The first, run.recorded, is the limit
+// in the journal, which the caller passes in. The second, run.tried, is the limit that the assumed procedure version
+// would have chosen at this entry, if a version is assumed.
+//
+// If the second limit cannot be determined, choose sets run.isUnknown.
 func (w *whatIfCounter) choose(run *recordedRun, e *journal.Entry, recorded sla.Limit) {
 	run.recorded = recorded
-	if w.m == nil { // the premises name no other version, so the recorded limit applies
+	if w.m == nil { // no other version is assumed, so the recorded limit applies
 		return
 	}
 
@@ -422,16 +473,18 @@ func (w *whatIfCounter) choose(run *recordedRun, e *journal.Entry, recorded sla.
 	w.setFacts(e, e.To, e.EffectiveAt())
 	_, tried, err := w.chooseLimit(budget)
 	run.tried = tried
-	if err != nil { // a guard cannot be evaluated, for example because it reads a value that the case lacks
+	if err != nil { // a condition cannot be evaluated, for example because it reads a field that the case lacks
 		run.isUnknown = true
 		return
 	}
 
-	// The record has the date of the recorded limit only, so a limit that lasts until another field cannot be counted.
+	// run.date holds only the date field of the recorded limit, so a different limit that is a date cannot be
+	// calculated.
 	run.isUnknown = tried.Until != "" && tried != recorded
 }
 
-// budgetIn returns the allowance of a run in a version, or nil if that version has no such timer or open state.
+// budgetIn returns the time limits that procedure version m declares for the timer or step of run. It returns nil if m
+// has no such timer or step.
 func budgetIn(m *procedure.Machine, run *recordedRun) *procedure.Budget {
 	if timer := m.Timer(run.Timer); timer != nil {
 		return &timer.Within
@@ -442,7 +495,8 @@ func budgetIn(m *procedure.Machine, run *recordedRun) *procedure.Budget {
 	return nil
 }
 
-// drop removes what the entries that were undone had recorded.
+// drop makes [WhatIf] forget journal entries that were later undone. It removes their timer starts, extensions and
+// transitions from w.runs. The isUndone function identifies those entries by sequence number.
 func (w *whatIfCounter) drop(isUndone func(seq int64) bool) {
 	w.runs = slices.DeleteFunc(w.runs, func(run *recordedRun) bool { return isUndone(run.seq) })
 	for _, run := range w.runs {
@@ -451,13 +505,17 @@ func (w *whatIfCounter) drop(isUndone func(seq int64) bool) {
 	}
 }
 
-// runOverVisits adds the runs that one of w.Timers would have had, by starting, pausing and stopping it in the states
-// that the case has visited.
+// runOverVisits simulates the timer w.Timers[index] for [WhatIf]. The journal cannot supply this timer, because the
+// case's own procedure version lacked it or ran it in other states.
+//
+// It goes through the case's visits to states, which are the recorded runs of the step timer. It starts, pauses and
+// stops the simulated timer as its declaration says, and each start adds an element to w.runs. If the timer starts when
+// the office accepts a transferred case, it counts from the case's arrival.
 func (w *whatIfCounter) runOverVisits(index int) {
 	declared := w.Timers[index]
-	recorded := w.runs // without the runs that this loop adds
+	recorded := w.runs // excludes the runs that the loop appends
 
-	var run *recordedRun // nil while the timer does not run
+	var run *recordedRun // nil while the timer is stopped
 	for _, visit := range recorded {
 		if visit.Timer != sla.StepTimer {
 			continue
@@ -477,8 +535,8 @@ func (w *whatIfCounter) runOverVisits(index int) {
 				start, startSeq = w.c.Arrived, 1
 			}
 
-			// The journal may lack this timer, so the run gets the extensions of the recorded runs of timers that
-			// started with it or later.
+			// The journal may have no extensions for this timer, so borrow those of the recorded timers that started at
+			// the same entry or later.
 			run = &recordedRun{
 				WhatIfRun:  WhatIfRun{Timer: declared.Name},
 				timer:      sla.Timer{Started: start},
@@ -494,7 +552,11 @@ func (w *whatIfCounter) runOverVisits(index int) {
 	}
 }
 
-// startDuring returns when a visit would have started a declared timer, or zero.
+// startDuring helps [WhatIf] to simulate a timer. It returns when the timer would have started during one visit of the
+// case to a state, or the zero time if it would not have started.
+//
+// A timer can start at the beginning of the visit. It can also start later, with one of the transitions that did not
+// leave the state (visit.stays).
 func startDuring(visit *recordedRun, timer *procedure.Timer) time.Time {
 	startsAtOpening := timer.StartsAtOpening() && visit.seq == 1
 	if startsAtOpening || slices.Contains(timer.Starts, visit.State) {
@@ -508,7 +570,8 @@ func startDuring(visit *recordedRun, timer *procedure.Timer) time.Time {
 	return time.Time{}
 }
 
-// timerExtensionsSince returns the extensions of the runs of all timers that started with the given entry or later.
+// timerExtensionsSince collects the extensions of the declared timers that started at or after the entry with sequence
+// number seq. [WhatIf] applies them to a simulated timer, for which the journal may have no extensions.
 func timerExtensionsSince(runs []*recordedRun, seq int64) []extension {
 	var extensions []extension
 	for _, run := range runs {
@@ -519,8 +582,11 @@ func timerExtensionsSince(runs []*recordedRun, seq int64) []extension {
 	return extensions
 }
 
-// pausesDuring returns the pauses that a declared timer of the tried version would have had during a visit. A wait that
-// this version does not have pauses the timer throughout.
+// pausesDuring helps [WhatIf] to simulate a timer of another procedure version. It returns the pauses that the timer
+// would have had during one visit of the case to a state.
+//
+// The whole visit is a pause if the state pauses the timer, or if it is a waiting state that the other version does not
+// have. Otherwise the timer has the same pauses as the visit.
 func (w *whatIfCounter) pausesDuring(visit *recordedRun, timer *procedure.Timer) []calendar.Pause {
 	wholeVisit := []calendar.Pause{{From: visit.timer.Started, To: visit.end}}
 	if slices.Contains(timer.PausedIn, visit.State) {

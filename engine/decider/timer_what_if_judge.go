@@ -9,9 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file has the second half of WhatIf. It decides whether the runs that were collected would have been late.
+// This file has the second half of [WhatIf]. It decides whether the timer runs that were collected from the journal
+// would have been late under the [Assumptions].
 
-// judge sets WouldBeLate of a run that lasted until end.
+// judge decides whether one run of a timer would have been late under the assumptions of [WhatIf], and sets
+// run.WouldBeLate. The end parameter is when the timer stopped, or the current time if it is still active.
 func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	timer := &run.timer
 	if run.isUnknown {
@@ -26,23 +28,24 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	}
 	limit := run.recorded
 	isWait := run.isWait
-	// With a tried version, that version says what the limit is and whether the state is a wait. state is nil for the
-	// run of a timer, which is never a wait.
+	// If another procedure version is assumed, that version determines the limit and whether the state is a wait. state
+	// is nil for a declared timer, which is never a wait.
 	if w.m != nil {
 		state := w.m.State(run.State)
 		limit = w.counter().LeftOf(run.tried, timer.Balance)
 		isWait = state != nil && !state.Works()
 	}
-	isPeriod := w.m != nil && w.m.IsPeriod(run.Timer) // only in the tried version, or the run would not be here
-	if isWait || isPeriod {                           // nobody is late when these run out
+	isPeriod := w.m != nil && w.m.IsPeriod(run.Timer) // the assumed version sets no deadline with this timer
+	if isWait || isPeriod {                           // nobody is late when these expire
 		return nil
 	}
 
-	// The journal's verdict stands if the premises change nothing for this run. A recorded wait that gets here is work
-	// in the tried version, which is a change. The verdict also stands for a limit that lasts until a date and was
-	// paused, because the date alone does not give its due date; see untilDue.
-	// Even the same limit may be counted differently: under another calendar, or without a correction that has moved
-	// its start or its date.
+	// Keep the actual result if the assumptions change nothing for this run. That requires the same limit, the same
+	// calendar, and no ignored corrections. It also requires that the run was not really a wait: a wait gets here only
+	// if the assumed version treats it as work.
+	//
+	// Also keep the actual result if the limit is a date and the timer was paused, because the date alone then does not
+	// determine the due date; see untilDue in package sla.
 	changesCounting := w.Calendar != nil || len(w.Without) > 0
 	isUnchanged := limit == run.recorded && !run.isWait && !changesCounting
 	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
@@ -56,8 +59,8 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 		if err != nil {
 			return err
 		}
-		// The run has only the latest date of the field. That it missed an earlier date shows only in WasLate. A run
-		// that began after the date is due at its start, so it is not late if it ended at that same instant.
+		// run.date is only the field's latest value, so rely on WasLate for an earlier date that was missed. A run that
+		// began after the date is due at its start, so it is not late if it ended at that same instant.
 		endsAfterDate := !due.IsZero() && end.After(calendar.Later(due, timer.Started))
 		run.WouldBeLate = run.WasLate || endsAfterDate
 		return nil
@@ -67,7 +70,7 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	if err != nil {
 		return err
 	}
-	// There is no due date to miss if the run has no limit, an open pause defers it, or it lies beyond the calendar.
+	// due is zero if the run has no limit, is still paused, or would be due beyond the end of the calendar.
 	run.WouldBeLate = !due.IsZero() && end.After(due)
 	if !run.WouldBeLate && w.Calendar != nil && w.m == nil {
 		run.WouldBeLate, err = w.expiresBeforeMigration(run, end)
@@ -75,8 +78,11 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	return err
 }
 
-// expiresBeforeMigration reports whether the tried calendar, unlike the actual one, lets a run expire before a
-// migration. A migration gives no time to a timer that has run out, so it could not have saved that run.
+// expiresBeforeMigration reports whether a timer would have expired before a migration replaced its limit, had the case
+// used the calendar that [WhatIf] assumes. A migration gives no more time to an expired timer, so the timer would then
+// be late even if it meets its final limit.
+//
+// An expiry that also happens under the actual calendar does not count. The end parameter is when the timer stopped.
 func (w *whatIfCounter) expiresBeforeMigration(run *recordedRun, end time.Time) (bool, error) {
 	actual := w.counter()
 	actual.Calendar = w.actualCalendar
@@ -105,8 +111,12 @@ func (w *whatIfCounter) expiresBeforeMigration(run *recordedRun, end time.Time) 
 	return false, nil
 }
 
-// dueWithExtensions returns when a run would be due under a limit, with those of its extensions that would have come
-// in time.
+// dueWithExtensions returns when one run of a timer would be due if it had the given limit, plus the extensions that it
+// really got.
+//
+// Under a shorter limit, the timer might have expired before an extension was granted. That extension could not have
+// prevented the delay, so it and all later extensions are left out. The exception is an extension that was in time
+// under the limit of its own day; see wasTimelyThen.
 func (w *whatIfCounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.Time, error) {
 	for i, ext := range run.extensions {
 		due, err := run.extendedDue(w.counter(), limit, i)
@@ -128,8 +138,12 @@ func (w *whatIfCounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (ti
 	return run.extendedDue(w.counter(), limit, len(run.extensions))
 }
 
-// wasTimelyThen reports whether an extension stands although it is too late for the run's last limit, because the time
-// was only shortened afterwards.
+// wasTimelyThen reports whether the extension run.extensions[index] was granted before the timer expired, under the
+// limit that applied at that moment.
+//
+// [WhatIf] asks this when the extension seems to come too late under the timer's final limit, which is passed as last.
+// A migration or a correction may have shortened the limit only after the extension, and the extension then still
+// counts.
 func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limit) (bool, error) {
 	ext := &run.extensions[index]
 	if run.actual == nil || ext.recorded.Until != "" {
@@ -144,8 +158,9 @@ func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limi
 		return true, nil
 	}
 
-	// The extension of a punctual run can seem late for reasons other than the premises, such as a closure that was
-	// withdrawn since. So it falls only if they bring the date forward.
+	// The extension looks late. If the run was really on time, the cause may be unrelated to the assumptions, such as
+	// an office closure that was withdrawn later. So compare with the due date that run.actual gives without the
+	// assumptions, and reject the extension only if the assumptions make that date earlier.
 	isSame := func(other extension) bool { return other.seq == ext.seq && other.at.Equal(ext.at) }
 	actualIndex := slices.IndexFunc(run.actual.extensions, isSame)
 	if run.WasLate || actualIndex < 0 {
@@ -160,20 +175,25 @@ func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limi
 	return !calendar.IsLater(actualDue, due), nil
 }
 
-// limitAt returns the limit, without extensions, that the premises give a run at the time of an extension. last is the
-// one that they give it in the end.
+// limitAt returns the limit that a timer would have had, under the assumptions of [WhatIf], at the moment when an
+// extension was granted. That can differ from the timer's final limit, which is passed as last, because of a later
+// migration or correction. The result excludes extensions.
+//
+// The limit in the journal applies if no other procedure version is assumed, or if the case migrated to the assumed
+// version only after the extension. Otherwise the assumed version's limit (ext.tried) applies.
 func (w *whatIfCounter) limitAt(run *recordedRun, ext *extension, last sla.Limit) sla.Limit {
 	bringsTriedLater := func(e *journal.Entry) bool { return e.Seq > ext.seq && e.Migration.Version == w.m.Version }
 	switch {
 	case w.m == nil || slices.ContainsFunc(w.migrations, bringsTriedLater):
 		return ext.recorded
-	case ext.tried.IsShare(): // resolveShare has made an amount only of the last
+	case ext.tried.IsShare(): // resolveShare converts only the final limit to minutes
 		return last
 	}
 	return w.counter().LeftOf(ext.tried, run.timer.Balance)
 }
 
-// extendedDue returns when the run is due under a limit, with the first n of its extensions.
+// extendedDue returns when this run of a timer would be due if it had the given limit plus its first n extensions. It
+// returns the zero time if there is no due date.
 func (run *recordedRun) extendedDue(counter sla.Counter, limit sla.Limit, n int) (time.Time, error) {
 	timer := &run.timer
 	due, err := counter.LimitDue(limit, timer.Started, timer.Pauses)
@@ -182,16 +202,16 @@ func (run *recordedRun) extendedDue(counter sla.Counter, limit sla.Limit, n int)
 	}
 
 	for _, ext := range run.extensions[:n] {
-		// A run without a due date, for example because its limit is stated only in words, has none to extend.
+		// There is nothing to extend without a due date, as when the procedure states the limit only in words.
 		if due.IsZero() {
 			break
 		}
 
 		if ext.added.Unit == limit.Unit {
-			limit.N = max(limit.N, 1) + max(ext.added.N, 1) // "same day" may have an N of 0
+			limit.N = max(limit.N, 1) + max(ext.added.N, 1) // an N of 0, as in "same day", means 1
 			due, err = counter.LimitDue(limit, timer.Started, timer.Pauses)
 		} else {
-			// The extension has another unit than the limit, so it is counted on from the due date.
+			// The units differ, so count the extension from the current due date.
 			laterPauses := sla.PausesAfter(timer.Pauses, due)
 			due, err = counter.LimitDue(sla.Limit{Limit: ext.added}, due, laterPauses)
 		}
@@ -202,15 +222,15 @@ func (run *recordedRun) extendedDue(counter sla.Counter, limit sla.Limit, n int)
 	return due, nil
 }
 
-// resolveShare replaces the tried share of a step by what the tried total would have allowed when the step began.
+// resolveShare converts a step's assumed limit (step.tried) from a share of the case's total time into working minutes.
+// It uses the total as it would have been when the step began, under the procedure version that [WhatIf] assumes.
 func (w *whatIfCounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
-	// Find the last run of the total that had started by then, with only the pauses that were over when the step got
-	// its time. A run that runOverVisits has added has seq 0, and so counts whenever it started. An unknown run is
-	// passed over, because its limit cannot be counted. If no run is found, total stays inactive and allowedOf gives
-	// the published time.
+	// Find the last run of the total timer that had started by then, and keep only the pauses that had ended. A run
+	// simulated by runOverVisits has seq 0, so it qualifies whenever it started. Skip a run whose limit is unknown. If
+	// no run is found, total stays inactive and allowedOf returns the share unreduced.
 	var total sla.Timer
 	for _, run := range w.runs {
 		if run.Timer == w.m.TotalName() && run.seq <= step.seq && !run.isUnknown {

@@ -13,11 +13,13 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// A transfer takes two decisions. The holder's command ends the case, and names its successor. The engine then opens
-// that successor in the other district or, if it is refused there, reopens the first case. Nobody else can reopen it,
-// so one of the two is open and never both.
+// This file transfers a case to another district, which takes two decisions. First, the assignee's command ends the
+// case and names its successor, the new case that will continue it. The engine then opens the successor in the other
+// district. If that opening is refused, the engine reopens the first case. Nobody else can reopen a transferred case,
+// so the two cases are never both open.
 
-// obstacleToTransfer returns why an open case cannot be transferred to any district, or a zero text.
+// obstacleToTransfer returns a message that explains why the open case c cannot be transferred to another district, or
+// the zero Text if it finds no obstacle. checkTransfer makes further checks when the command is sent.
 func obstacleToTransfer(m *procedure.Machine, org *organisation.View, c *casefile.Case) i18n.Text {
 	switch {
 	case m.Confidential, c.Parent.Case != "":
@@ -30,8 +32,9 @@ func obstacleToTransfer(m *procedure.Machine, org *organisation.View, c *casefil
 	return i18n.Text{}
 }
 
-// wouldChargeAgain reports whether a fee was charged or paid after the opening. A fixed fee may leave no amount in the
-// case, but only a visit to the state that waits for it.
+// wouldChargeAgain reports whether transferring the case to another district would make the applicant pay twice,
+// because the new case starts again at the first step. That is so if a fee was charged or paid after the opening. A
+// fixed fee may leave no amount in the case's fields, so a visit to a payment state counts too.
 func (d *env) wouldChargeAgain() bool {
 	wasAskedToPay := slices.ContainsFunc(d.m.States, func(state *procedure.State) bool {
 		return state.IsPayment() && casefile.CountOf(d.c.StateCounts, state.Name) > 0
@@ -49,14 +52,14 @@ func (d *env) checkTransfer(now time.Time) error {
 	if d.wouldChargeAgain() && !d.isBeforeEdition6() {
 		return d.refuse(casefile.CodeFinal, textFeeCharged)
 	}
-	if d.c.Pending != nil { // the correction would never reach the successor
+	if d.c.Pending != nil { // the correction would never reach the new case
 		return d.refuse(casefile.CodePending, i18n.T("a correction must be confirmed or declined before the case is transferred"))
 	}
 	return nil
 }
 
-// checkDistrictIsNamed refuses a transfer to nowhere. Only the caller can read other districts, so it reports a wrong
-// one among Command.Faults.
+// checkDistrictIsNamed refuses a transfer that does not name the receiving district. It does not check that the
+// district exists. Only the caller of Decide can do that, and it reports an invalid district in Command.FieldErrors.
 func (d *env) checkDistrictIsNamed(time.Time) error {
 	if d.cmd.District == "" && !casefile.HasKey(d.cmd.FieldErrors, journal.DistrictName) {
 		return d.refuseMissing(journal.DistrictName)
@@ -64,6 +67,9 @@ func (d *env) checkDistrictIsNamed(time.Time) error {
 	return nil
 }
 
+// transferForm adds the field for the receiving district at the top of the form for a transfer. The refused parameter
+// says why the actor may not transfer the case, or is nil. It is returned unchanged, because transferForm checks
+// nothing itself.
 func (d *env) transferForm(o *Option, refused error, _ time.Time) error {
 	field := Field{Name: journal.DistrictName, Title: labelDistrict, kind: valueField, Need: Required}
 	field.Filled = d.cmd.District != ""
@@ -71,8 +77,9 @@ func (d *env) transferForm(o *Option, refused error, _ time.Time) error {
 	return refused
 }
 
-// transfer completes and emits the draft that ends the case. The id of its successor is derived, so that a repeated
-// delivery opens one case.
+// transfer ends the case by transferring it to another district: it fills in the draft entry e and adds it to the
+// decision. The entry names the new case that the engine will open there. That ID is deterministic, so that a retry
+// cannot open a second case.
 func (d *decider) transfer(e *journal.Entry) error {
 	district := d.cmd.District
 	e.Kind = journal.Transferred
@@ -82,32 +89,43 @@ func (d *decider) transfer(e *journal.Entry) error {
 	return d.endInPlace(e, procedure.Transferred)
 }
 
-// A transfer is prompt within this working time of the first receipt, and within the first of this many equal parts of
-// the time limit. An office that sees at once that a case is not its own must not score better by refusing it.
+// These constants define when a transfer to another district is prompt. It must be made within promptTransferTime of
+// working time after the application was first received, and within the first 1/promptTransferParts of the time limit.
+//
+// After a prompt transfer, the receiving district is responsible for the original due date. Without this rule, an
+// office would get better statistics by refusing a misdirected application than by passing it on.
 const (
 	promptTransferTime  = 8 * time.Hour
 	promptTransferParts = 4
 )
 
-// transferBreaksOriginalDue returns Entry.BreaksOriginalDue for a transfer at a given time.
+// transferBreaksOriginalDue reports whether transferring the case to another district at the given time is too late.
+// This district then counts as having missed the due date that the applicant was first given.
+//
+// A transfer must be made within 8 working hours of the application's receipt, or within a quarter of the time limit if
+// that is shorter. For example, a limit of 24 working hours allows 6.
 func (d *env) transferBreaksOriginalDue(at time.Time) bool {
 	if d.isBeforeEdition6() {
 		return false
 	}
 
 	received := cmp.Or(d.c.Origin.Received, d.c.CountsFrom())
-	if len(d.c.Predecessor.OriginalDues) == 0 { // a sender that promised nothing has used none of this case's time
+	if len(d.c.Predecessor.OriginalDues) == 0 { // no earlier case gave a due date, so count from this case's receipt
 		received = d.c.CountsFrom()
 	}
 	limit := d.originalDueLimit(received)
-	if limit == 0 { // nothing has been promised yet
+	if limit == 0 { // no due date has been given yet
 		return false
 	}
 	return d.cal.Between(received, at) > min(promptTransferTime, limit/promptTransferParts)
 }
 
-// originalDueLimit returns the longest working time that the application was promised to take, or 0. The shorter
-// deadlines limit only a part of the work.
+// originalDueLimit returns how much working time the applicant was first told that the application would take, or 0 if
+// no due date has been given. If there are several timers it returns the longest time, because the others cover only
+// part of the work.
+//
+// A case that has no timers yet may have inherited a due date from an earlier case. The time is then measured from the
+// received parameter, which is when the application arrived.
 func (d *env) originalDueLimit(received time.Time) (longest time.Duration) {
 	for i := range d.c.Timers {
 		timer := &d.c.Timers[i]
@@ -119,7 +137,8 @@ func (d *env) originalDueLimit(received time.Time) (longest time.Duration) {
 		return longest
 	}
 
-	// A successor is bound by the first promise that it came with, even before it has been accepted.
+	// The case continues an earlier case, and has no timers yet because the office has not accepted it. The earlier
+	// case's original due date still applies.
 	for _, promise := range d.c.Predecessor.OriginalDues {
 		if promise.Due.After(received) {
 			longest = max(longest, d.cal.Between(received, promise.Due))
@@ -128,8 +147,9 @@ func (d *env) originalDueLimit(received time.Time) (longest time.Duration) {
 	return longest
 }
 
-// openSuccessor decides the opening of a transferred case's successor. Its input is not checked: the first case has
-// accepted it, and may have gained or lost values since its own opening.
+// openSuccessor opens the new case in the receiving district after a transfer, with the data and documents in the
+// command. It does not validate that input, because the transferred case has already accepted it. That case may have
+// gained or lost values since it was opened, so the input need not match what an opening asks for.
 func (d *decider) openSuccessor(now time.Time) error {
 	draft := d.draft(now, journal.Opened)
 	draft.Event = journal.EventOpen
@@ -142,7 +162,7 @@ func (d *decider) openSuccessor(now time.Time) error {
 		draft.Unchanged = append(draft.Unchanged, document.Name)
 	}
 	for _, input := range d.cmd.Inputs {
-		if input.Name == procedure.NeedReason { // why the case was transferred
+		if input.Name == procedure.NeedReason { // the reason for the transfer
 			draft.Reason = input.Commitment
 		}
 	}
@@ -155,7 +175,8 @@ func (d *decider) openSuccessor(now time.Time) error {
 	return nil
 }
 
-// takeOpeningTransition completes and emits the draft of openSuccessor.
+// takeOpeningTransition makes the procedure's opening transition for a case transferred from another district, and adds
+// draft to the decision. It refuses an opening that would end the case at once.
 func (d *decider) takeOpeningTransition(draft *journal.Entry) error {
 	transition, err := d.resolveOpening()
 	if err != nil {
@@ -165,7 +186,7 @@ func (d *decider) takeOpeningTransition(draft *journal.Entry) error {
 	if err != nil {
 		return err
 	}
-	if !way.hasNextStep() { // the applicant would be left without a case
+	if !way.hasNextStep() { // the applicant would be left without an open case
 		return d.refuseFalseGuard(transition)
 	}
 	next, err := d.automaticTransition(way)
@@ -177,13 +198,22 @@ func (d *decider) takeOpeningTransition(draft *journal.Entry) error {
 	return d.takeTransition(draft, next)
 }
 
-// countsFromArrival reports whether a draft belongs to a successor that gains no time by being accepted later. One that
-// release 0.5.0 opened has no origin, and counts from its acceptance.
+// countsFromArrival reports whether the case's deadlines count from its arrival in this district, and not from when the
+// office accepts it. That applies to a case that was transferred from another district. The draft is the entry being
+// decided, which may be the opening.
+//
+// For compatibility, it returns false for a transferred case that was opened by release 0.5.0. Such a case has no
+// Origin.
 func (d *env) countsFromArrival(draft *journal.Entry) bool {
 	return (d.c.CameByTransfer() || draft.OpensSuccessor()) && d.c.Origin.Case != ""
 }
 
-// updateArrivalTimer is updateDeclaredTimer for a deadline whose declared start a successor has not reached.
+// updateArrivalTimer starts, pauses, resumes or stops a declared timer when a transferred case enters a state. It
+// appends the changes to the draft entry e.
+//
+// After a transfer from another district, the timer may start on arrival, so that the new district gains no time by
+// accepting the case late. This function replaces updateDeclaredTimer until the case reaches the point where the timer
+// normally starts.
 func (d *decider) updateArrivalTimer(e *journal.Entry, declared *procedure.Timer, to *procedure.State) error {
 	timer := d.draftTimer(e, declared.Name)
 	runsSinceArrival := timer.Active && timer.Run == 1 && timer.FromReception
@@ -191,23 +221,30 @@ func (d *decider) updateArrivalTimer(e *journal.Entry, declared *procedure.Timer
 	switch {
 	case !d.c.Started() && d.startsOnArrival(declared, to):
 		return d.startTimer(e, declared.Name, 1, &declared.Within, to)
-	case runsSinceArrival && d.wouldFirstStart(declared, to): // the acceptance may bring values that select the limit
+	case runsSinceArrival && d.wouldFirstStart(declared, to): // data entered at acceptance may select another limit
 		if err := d.chooseInheritedLimit(e, declared); err != nil {
 			return err
 		}
-	case runsSinceArrival && !to.Works(): // a procedure need not list the waits that precede a timer's start
+	// The case must wait before the office has accepted it, so stop the timer. The timer's declaration cannot be relied
+	// on for this, because it need not mention the waits that come before its normal start.
+	case runsSinceArrival && !to.Works():
 		e.TimerChanges = append(e.TimerChanges, sla.Change{Timer: declared.Name, Kind: sla.Stop})
 		return nil
 	}
 	return d.updateDeclaredTimer(e, declared, to)
 }
 
-// startsOnArrival reports whether a timer can run in the first state, and every acceptance there would start it.
+// startsOnArrival reports whether a timer should start as soon as a case arrives by transfer from another district.
+// Normally the timer would start only when the office accepts the case. Starting it on arrival keeps the new district
+// from gaining time by accepting late.
+//
+// The timer must be allowed to run in the given state, which is the case's first. That state must have a transition
+// that accepts the case by issuing a receipt, and every such transition must start the timer.
 func (d *decider) startsOnArrival(timer *procedure.Timer, first *procedure.State) (starts bool) {
 	if !first.Works() || slices.Contains(timer.Stops, first.Name) || slices.Contains(timer.PausedIn, first.Name) {
 		return false
 	}
-	if _, _, err := d.chooseLimit(&timer.Within); err != nil { // it needs a value that only the acceptance brings
+	if _, _, err := d.chooseLimit(&timer.Within); err != nil { // the limit depends on data entered at acceptance
 		return false
 	}
 
@@ -226,7 +263,9 @@ func (d *decider) startsOnArrival(timer *procedure.Timer, first *procedure.State
 	return starts
 }
 
-// undoTransfer reopens a case whose successor was refused. Its timers count as if it had never left.
+// undoTransfer reopens a transferred case after the receiving district refused to open the new case. The timers
+// continue as if the case had never left. It does nothing if that transfer has already been undone, so the command can
+// safely be repeated.
 func (d *decider) undoTransfer(now time.Time) error {
 	isRepeated := !d.c.IsTransferred() || d.c.EndingSeq() != d.cmd.Sender.Seq
 	if isRepeated {

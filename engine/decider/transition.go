@@ -10,44 +10,49 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file decides a move in stages, each of which returns its result. chooseRoute asks the guards and the state
-// machine where the move leads, and resolveTransition adds who gets the case. takeTransition, in move_effects.go, then writes
-// the transition into an entry. Automatic moves, forwards and forms use the same stages.
+// This file decides a transition in stages. chooseRoute evaluates the guards and looks up the destination in the state
+// machine. resolveTransition adds the next assignee. takeTransition, in transition_effects.go, then writes the result
+// into an entry. Automatic transitions, forwards and forms use the same stages.
+//
+// The entry under construction is called the draft. Once d.draft has created it, it must be either applied to the
+// working copy of the case with d.emit, or discarded with d.drop.
 
-// route is where a move leads. A transition that no move declares, such as a forward, has only a destination.
+// route is the result of evaluating a transition's guards: the branch that was chosen, and its destination state. For a
+// change that the procedure does not declare, such as forwarding the case to another unit, only the field to is set.
 type route struct {
 	transition   *procedure.Transition
 	branch       *procedure.Branch
-	branchNumber int              // as in Entry.Branch
-	to           *procedure.State // nil if the state does not change
+	branchNumber int              // counted from 1, or 0 if the transition has only one branch
+	to           *procedure.State // nil if the case stays in its state
 }
 
-// needs reports whether the move or its branch lists the name among its needs.
+// needs reports whether the transition or its chosen branch asks for the named input, such as a field or a document.
 func (r route) needs(name string) bool {
 	return procedure.HasNeed(r.transition.Needs, name) || procedure.HasNeed(r.branch.Needs, name)
 }
 
-// issues reports whether the move or its branch issues the document.
+// issues reports whether the transition or its chosen branch issues a document of kind s, such as a receipt.
 func (r route) issues(s procedure.IssuedDocument) bool {
 	return slices.Contains(r.transition.Issues, s) || slices.Contains(r.branch.Issues, s)
 }
 
-// sendsBack reports whether the procedure declares that the branch sends the case back.
+// sendsBack reports whether the procedure marks the chosen branch as sending the case back to an earlier step.
 func (r route) sendsBack() bool { return r.branch != nil && r.branch.SendsBack }
 
-// withdraws reports whether the case ends as withdrawn.
+// withdraws reports whether the route ends the case with the outcome Withdrawn.
 func (r route) withdraws() bool { return r.to != nil && r.to.Outcome == procedure.Withdrawn }
 
-// hasNextStep reports whether the case enters a state in which somebody holds it, instead of staying or ending.
+// hasNextStep reports whether the route enters a state that is not final, so that the case needs an assignee there.
 func (r route) hasNextStep() bool { return r.to != nil && !r.to.Final() }
 
-// unitChoice is what the maker of a transition has said about units.
+// unitChoice holds the units that the sender of a command has chosen for the child cases that a transition opens. A
+// choice is needed when several units could handle a child case.
 type unitChoice struct {
-	children    []ChildUnit // the units named for child cases
-	isAutomatic bool        // no person is there to name a unit
+	children    []ChildUnit // at most one unit is used for each child case
+	isAutomatic bool        // no person is making the transition, so use a default unit instead of asking
 }
 
-// unitOf returns the unit that the command names for a child, or "".
+// unitOf returns the unit that was chosen for the named child case, or "" if no unit was chosen.
 func (c unitChoice) unitOf(child string) string {
 	for _, u := range c.children {
 		if u.Child == child {
@@ -57,18 +62,21 @@ func (c unitChoice) unitOf(child string) string {
 	return ""
 }
 
-// nobodyChooses is the choice in a transition that the engine makes by itself.
+// nobodyChooses is the unitChoice for a transition that the engine makes by itself, as after a timeout.
 var nobodyChooses = unitChoice{isAutomatic: true}
 
-// transitionPlan is everything that is decided about a move before it has any effect.
+// transitionPlan holds everything that is decided about a transition before its effects are written into an entry:
+// where it leads, who had the case before, and who gets the case next.
 type transitionPlan struct {
 	route
 	departure
 	choice   unitChoice
-	assignee journal.Assignee // who gets the case; zero if it stays or ends
+	assignee journal.Assignee // the next assignee; zero if the case stays in its state or ends
 }
 
-// decideTransition decides a move that the procedure declares: who makes it, where it leads, and what follows from that.
+// decideTransition handles a command that asks for trans, a transition declared by the procedure. It checks the
+// sender's rights and the input, chooses the destination and the next assignee, and adds the resulting entry to the
+// decision. It returns a refusal if the transition is not allowed.
 func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) error {
 	whom, err := d.checkMover(trans, now)
 	if err != nil {
@@ -93,10 +101,11 @@ func (d *decider) decideTransition(trans *procedure.Transition, now time.Time) e
 	return nil
 }
 
-// checkMover checks that the actor may make the move, and returns for whom they make it.
+// checkMover returns a refusal if the command's actor may not make trans. Otherwise it returns the person on whose
+// behalf the actor acts, such as a colleague on leave, or "" if the actor acts for themselves.
 func (d *env) checkMover(trans *procedure.Transition, now time.Time) (whom string, err error) {
 	whom = d.cmd.For
-	// WaiveBy lets any actor make any declared move, as in the preview of a due date.
+	// A preview, such as that of a due date, sets WaiveBy so that any actor can make any declared transition.
 	if d.waive&WaiveBy == 0 {
 		whom, err = d.authoriseTransition(trans, now)
 		if err != nil {
@@ -106,10 +115,11 @@ func (d *env) checkMover(trans *procedure.Transition, now time.Time) (whom strin
 	return whom, d.checkRestrictions(trans, whom)
 }
 
-// resolveTransition takes the input into the draft, and works out the route and the next holder. It goes on after bad
-// input for as long as it can, so that one refusal lists every bad field.
+// resolveTransition validates the command's input, copies it into draft (the entry being built), and returns the
+// destination and next assignee of trans. After finding invalid input it continues for as long as it can, so that one
+// refusal lists all the invalid fields.
 func (d *decider) resolveTransition(draft *journal.Entry, trans *procedure.Transition) (transitionPlan, error) {
-	// This comes first, so that the caller is not asked for input in vain.
+	// Check for a mandatory waiting period first, so that the caller is not asked for input in vain.
 	if err := d.checkWaitBeforeInput(trans, draft.At); err != nil {
 		return transitionPlan{}, err
 	}
@@ -124,7 +134,9 @@ func (d *decider) resolveTransition(draft *journal.Entry, trans *procedure.Trans
 	if err != nil {
 		return transitionPlan{}, cmp.Or(badInput, err)
 	}
-	if d.c.Suspended() && !way.withdraws() { // checkMovable has admitted the move for another of its branches
+	// A suspended case can only be withdrawn. checkMovable accepted the transition because one of its branches
+	// withdraws the case, so check that this branch was chosen.
+	if d.c.Suspended() && !way.withdraws() {
 		return transitionPlan{}, cmp.Or(badInput, d.refuse(casefile.CodeSuspended, textSuspended))
 	}
 	if err := d.checkWait(draft, way); err != nil {
@@ -146,26 +158,32 @@ func (d *decider) resolveTransition(draft *journal.Entry, trans *procedure.Trans
 	return d.resolveAssignee(draft, way, badInput)
 }
 
-// takeInput checks the command's input, and copies it to the draft.
+// takeInput validates the command's input for trans, and copies it into draft, the entry being built. It returns one
+// refusal that lists the invalid inputs, or nil.
 func (d *decider) takeInput(draft *journal.Entry, trans *procedure.Transition) error {
 	badInput := joinRefusals(d.checkInput(draft, trans), d.checkStatedSupply(trans, draft.At))
 	if badInput == nil {
 		return nil
 	}
-	// The dates of extensions are normally checked when the move is taken, which this one will not be.
+	// The dates of timer extensions are normally checked by takeTransition, which this command will not reach. Check
+	// them here, so that the refusal lists them too.
 	return joinRefusals(badInput, d.checkExtensionDates(trans))
 }
 
-// resolveAssignee works out which unit and officer get the case, and joins what it refuses with badInput. If the loop
-// policy refuses the transition, it returns both.
+// resolveAssignee is the last stage of resolveTransition. It returns the plan for the transition, including the unit
+// and officer that get the case. The badInput parameter holds the input errors found so far, or is nil. The returned
+// error combines them with any new errors.
+//
+// The procedure's loop policy limits how often a case is sent back and forth. If it refuses the transition, the plan is
+// returned together with the refusal, so that the caller can record the attempt in the journal.
 func (d *decider) resolveAssignee(draft *journal.Entry, way route, badInput error) (transitionPlan, error) {
 	next, badUnit := d.resolveUnit(draft, way)
 	badInput = joinRefusals(badInput, badUnit, d.checkChildUnits(next.to, next.choice))
-	if badUnit != nil { // the officers to choose from depend on the unit
+	if badUnit != nil { // the officer cannot be checked without a valid unit
 		return transitionPlan{}, badInput
 	}
 
-	// The loop policy journals its refusal, so it is only asked about a move that could be made otherwise.
+	// A refusal by the loop policy is recorded in the journal, so check the policy only if the input so far is valid.
 	if badInput == nil && next.to != nil {
 		if err := d.checkLoopPolicy(next); err != nil {
 			return next, err
@@ -177,21 +195,23 @@ func (d *decider) resolveAssignee(draft *journal.Entry, way route, badInput erro
 	return next, joinRefusals(badInput, badOfficer)
 }
 
-// resolveUnit returns the command's transition along a route, with the unit that gets the case. After a refusal, only
-// the holder is invalid.
+// resolveUnit returns the plan for the command's transition, including the unit that gets the case. The way parameter
+// holds the branch that was chosen. It returns a refusal if no unit can be chosen, or if the command names a unit that
+// is not acceptable. Even then, all fields of the plan except assignee are valid.
 func (d *decider) resolveUnit(draft *journal.Entry, way route) (next transitionPlan, err error) {
 	next = transitionPlan{route: way, choice: unitChoice{children: d.cmd.Units, isAutomatic: d.cmd.Actor == journal.Parent}}
 	switch {
 	case way.to != nil:
 		next.departure = d.departureBy(draft.Actor, draft.For, way.transition.By)
 		next.assignee, err = d.nextAssignee(next, cmp.Or(d.cmd.Unit, d.unitOfOpener(way)))
-	case d.cmd.Unit != "": // a move that stays in its state hands nothing over
+	case d.cmd.Unit != "": // the case stays in its state, so it cannot be given to another unit
 		err = d.refuseUnit(casefile.UnitName)
 	}
 	return next, err
 }
 
-// automaticTransition returns the transition that the engine makes along a route.
+// automaticTransition returns the plan for a transition that the engine makes by itself, as after a timeout. No person
+// can be asked to choose the next unit, so the default unit gets the case.
 func (d *decider) automaticTransition(way route) (next transitionPlan, err error) {
 	next = transitionPlan{route: way, choice: nobodyChooses}
 	if way.to != nil {
@@ -201,8 +221,12 @@ func (d *decider) automaticTransition(way route) (next transitionPlan, err error
 	return next, err
 }
 
-// refuseTransition disposes of the draft of a refused move. Only the loop policy leaves a refusal in the journal, once for
-// each pair of units in a visit.
+// refuseTransition cleans up after a transition was refused. It returns the refusal that it was given, unless recording
+// the refusal fails.
+//
+// It discards the draft entry, unless the refusal comes from the loop policy, which limits how often a case is sent
+// back and forth. The draft then becomes a RefusedByPolicy entry, which records the attempt. That happens only once for
+// each pair of units while the case stays in its state.
 func (d *decider) refuseTransition(draft *journal.Entry, next transitionPlan, refused error) error {
 	if refusal := asRefusal(refused); refusal == nil || refusal.Code != casefile.CodeLoopPolicy {
 		d.drop()
@@ -220,8 +244,12 @@ func (d *decider) refuseTransition(draft *journal.Entry, next transitionPlan, re
 	return refused
 }
 
-// hidesBranch reports whether a refusal leaves open which branch a move would take, because a guard may read a bad
-// input, or because the refusal is not about input.
+// hidesBranch reports whether invalid input makes it impossible to tell which branch trans would take. If so, the
+// caller cannot go on to validate the input that the branch needs.
+//
+// The refused parameter is the error from validating the input. The result is true if a guard may depend on an invalid
+// field, or if the error does not concern particular fields. A guard may depend on the field procedure.Place without
+// naming it, because that field selects the district classes, such as "remote", that guards can test.
 func hidesBranch(trans *procedure.Transition, refused error) bool {
 	refusal := asRefusal(refused)
 	if refusal == nil || len(refusal.Fields) == 0 {
@@ -234,20 +262,24 @@ func hidesBranch(trans *procedure.Transition, refused error) bool {
 	})
 }
 
-// chooseRoute evaluates the move's guard and returns the first branch whose guard is true. The state machine says where
-// each branch leads, and a branch's guard sees that destination as already entered. e holds the input that the guards
-// see, and may be nil. It refuses if the move's guard is false, no branch applies, the chosen branch refuses, or a
-// guard cannot be evaluated.
+// chooseRoute decides where a transition leads, by evaluating its guards (conditions) at the given instant. It returns
+// the first branch whose guard is true, with its destination state. A branch's guard sees that destination as already
+// entered. The draft entry e holds the new input that the guards can read, and may be nil.
+//
+// chooseRoute returns a refusal if the transition's own guard is false, no branch applies, the chosen branch is
+// declared as a refusal, or a guard cannot be evaluated.
 func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, instant time.Time) (route, error) {
 	to, allowed := d.m.Next(d.c.State, trans.Event, 0)
 	d.setFacts(e, "", instant)
-	if len(trans.Branches) == 1 { // only then is the destination known to the move's own guard
+	// With several branches, the destination is not known yet when the transition's own guard runs.
+	if len(trans.Branches) == 1 {
 		d.facts.To = to
 	}
 
-	// Guards normally see an office's standing objection, even once it has been asked again. A move that reacts to each
-	// new answer would then act on that old objection as soon as another office answers, before the objector can reply.
-	// So its guards see the current requests instead.
+	// An office's objection stays visible to guards until it is lifted, even if that office has been asked again. A
+	// transition that fires whenever any child case answers is an exception, and sees only the current requests.
+	// Otherwise an answer from a second office would make it act on the first office's old objection, before the first
+	// office could reply.
 	d.facts.ReadsOnlyCurrent = trans.Automatic() && trans.After.Kind == procedure.TriggerAnyChild
 	defer func() { d.facts.ReadsOnlyCurrent = false }()
 
@@ -261,7 +293,6 @@ func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, ins
 
 	for i := range trans.Branches {
 		branch := &trans.Branches[i]
-		// The destination of the first branch was looked up above.
 		if i > 0 {
 			to, allowed = d.m.Next(d.c.State, trans.Event, i)
 		}
@@ -274,17 +305,17 @@ func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, ins
 			continue
 		}
 
-		if !branch.Refuse.IsZero() { // the branch exists to refuse, in the procedure's own words
+		if !branch.Refuse.IsZero() { // the procedure declares this branch as a refusal, with its own message
 			return route{}, d.refuse(casefile.CodeGuard, branch.Refuse)
 		}
-		// This is a safeguard. The state machine is built from these moves, and lacks a transition only for a branch
-		// that refuses.
+		// This should not happen: the state machine is built from these transitions, and omits only the branches that
+		// refuse.
 		if !allowed {
 			return route{}, d.refuse(casefile.CodeNoSuchTransition, textNoSuchTransition(d.m, d.c, trans.Event))
 		}
 
 		way := route{transition: trans, branch: branch, to: d.m.State(to)}
-		if len(trans.Branches) > 1 { // the entry records a branch only if there was a choice
+		if len(trans.Branches) > 1 {
 			way.branchNumber = i + 1
 		}
 		return way, nil
@@ -292,7 +323,7 @@ func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, ins
 	return route{}, d.refuseFalseGuard(trans)
 }
 
-// evalGuard evaluates a guard over the facts. A nil guard is true.
+// evalGuard evaluates the condition g over d.facts, which setFacts must have prepared. A nil guard is true.
 func (d *decider) evalGuard(g *procedure.Guard) (bool, error) {
 	if g == nil {
 		return true, nil
@@ -300,17 +331,20 @@ func (d *decider) evalGuard(g *procedure.Guard) (bool, error) {
 	return g.Eval(&d.facts)
 }
 
-// setFacts prepares the facts for the entry being drafted.
+// setFacts sets d.facts, the data that guards read: the case, the new input in e, and the time of evaluation. The to
+// parameter names the state being entered, or is "". e may be nil.
 func (d *decider) setFacts(e *journal.Entry, to string, instant time.Time) {
 	d.facts = casefile.Facts{Case: d.c, Draft: e, To: to, Instant: instant}
 }
 
-// refuseFailedGuard returns the refusal for a guard that could not be evaluated.
+// refuseFailedGuard returns the refusal for a transition whose guard (its condition) failed to evaluate with err.
 func (d *env) refuseFailedGuard(err error) error {
 	return d.refuse(casefile.CodeGuardError, textGuardError(err.Error()))
 }
 
-// refuseFalseGuard returns the refusal of a move whose guard is false, or of which no branch applies.
+// refuseFalseGuard returns the refusal for a transition whose guard (its condition) is false, or none of whose branches
+// applies. The refusal's argument "condition" is the source text of the transition's guard, or "false" if there is no
+// such guard.
 func (d *env) refuseFalseGuard(trans *procedure.Transition) error {
 	condition := "false"
 	if trans.When != nil {

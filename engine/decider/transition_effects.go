@@ -10,7 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// takeTransition adds the effects of a transition to the draft, and emits it.
+// takeTransition carries out a planned transition. It writes the effects into the draft entry: the documents issued,
+// the changes to timers, and the suspension or the new state. It then applies the entry to the working copy of the
+// case.
+//
+// It can still return a refusal, for example if a document to be issued has no file. The caller must then discard the
+// draft.
 func (d *decider) takeTransition(draft *journal.Entry, next transitionPlan) error {
 	transition := next.transition
 	draft.Branch = next.branchNumber
@@ -45,7 +50,7 @@ func (d *decider) takeTransition(draft *journal.Entry, next transitionPlan) erro
 			return err
 		}
 	case next.to == nil:
-		return d.stay(draft) // which emits the draft itself, because a second entry may follow
+		return d.stay(draft) // stay emits draft itself, because a second entry may follow
 	default:
 		if err := d.arrive(draft, next); err != nil {
 			return err
@@ -54,8 +59,9 @@ func (d *decider) takeTransition(draft *journal.Entry, next transitionPlan) erro
 	return d.emit(draft)
 }
 
-// arrive adds the effects of entering the next state to the draft: holder and timers,
-// then either the new visit and its children or the end of the case.
+// arrive writes the effects of entering the next state into the draft entry: the new assignee, and the changes to the
+// procedure's timers. If the state is final, arrive stops the step timer and notifies the open child cases. Otherwise
+// it starts the step timer and requests the state's child cases.
 func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 	to := next.to
 	draft.To = to.Name
@@ -63,21 +69,23 @@ func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 	draft.Wait = to.WaitsFor
 
 	draft.Assignee = next.assignee
-	// A case that is at another office waits for it. The state says so already, except in an opinion whose answer the
-	// desk records for the office: that state is written as the office's own work.
+	// If another office has to do the step, the case waits for that office. Set the wait here, because one kind of
+	// state does not declare it: the state in which an office gives its opinion is declared as work. It becomes a wait
+	// if that office cannot receive the request, and this district records the answer on its behalf; see
+	// journal.DeskReason.
 	if !draft.Assignee.Office.IsZero() {
 		draft.Wait = procedure.WaitsForAgency
 	}
 	d.recordDeparture(draft, next.departure)
 	draft.Handover = d.newHandover(draft.Assignee.Party(), next.sendsBack())
 
-	// The timers come before the visit, whose limit may depend on them; see stepLimit.
+	// Update the declared timers before starting the step timer, whose limit may depend on them; see stepLimit.
 	if err := d.updateDeclaredTimers(draft, to); err != nil {
 		return err
 	}
 
 	if to.Final() {
-		// No visit is running if the opening itself ends the case.
+		// The step timer has not started if the opening itself ends the case.
 		if d.c.StepTimer.Active {
 			draft.TimerChanges = append(draft.TimerChanges, sla.Change{Timer: sla.StepTimer, Kind: sla.Stop})
 		}
@@ -92,8 +100,9 @@ func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 	return d.requestChildren(draft, to, next.choice)
 }
 
-// stay emits the draft of a move without a destination. If it states when the last requested
-// documents came, the wait ends at that time.
+// stay completes and applies e, the entry for a transition that leaves the case in its current state. If e states when
+// the applicant brought the last of the requested documents, stay also adds a Supplied entry, which ends the wait for
+// the applicant at that time.
 func (d *decider) stay(e *journal.Entry) error {
 	e.Kind = journal.Stayed
 	if err := d.startTimersOfTransition(e); err != nil {
@@ -111,10 +120,11 @@ func (d *decider) stay(e *journal.Entry) error {
 	return d.endWaitAt(stated)
 }
 
-// makeOpening turns the draft into the first entry of the journal.
+// makeOpening turns e, the entry being built for a transition, into the first entry of a new case's journal. It sets
+// the kind to Opened, and fills in e.Opening with the case's identity, procedure version and links to other cases.
 func (d *decider) makeOpening(e *journal.Entry) {
-	// The snapshot of a voided case may carry its receipt and timers, however long ago the void was. Whether this case
-	// takes them over depends on the time of its opening.
+	// If this case replaces a voided case, Predecessor may hold that case's time of receipt and timers, however long
+	// ago it was voided. Keep them only if this case is opened soon enough.
 	d.c.Predecessor.DropUnlessTakenOver(d.cal, e.At)
 	casefile.CompleteChain(&d.c.Predecessor, e)
 
@@ -139,27 +149,31 @@ func (d *decider) makeOpening(e *journal.Entry) {
 		AtDesk:      d.c.AtDesk,
 		AskedUnit:   d.c.AskedUnit,
 	}
-	if !d.m.Confidential { // its journal must not tie the applicant to other cases
+	if !d.m.Confidential { // the journal of a confidential case must not link its applicant to other cases
 		e.Opening.Similar = d.cmd.Similar
 	}
 
-	// An officer may open a case that lacks documents. The opening only records which, because the request for them is
-	// the next command, and Entry.Lacks would count as that request.
+	// An officer may open a case although documents are missing. Move their names to Opening.Lacks, because Entry.Lacks
+	// would count as a request to the applicant, and that request is made by the next command.
 	if isIncompleteOpening(d.m, d.c, d.cmd) {
 		e.Opening.Lacks = slices.Clone(e.Lacks)
 		e.Lacks = e.Lacks[:0]
 	}
 
-	// The timers that the opening starts need the limits that the district has shortened. The case has those only once
-	// the entry is applied, so they are read from the draft.
+	// The timers that the opening starts must use any limits that the district has shortened. The case does not have
+	// those limits until the entry is applied, so read them from the entry.
 	d.draftLimits = &e.Opening.Tightened
 }
 
-// issue adds to the draft what its move issues. Unless it is optional, a declared document needs a file, which
-// the case holds or the move brings. One that a reissue has withdrawn does not count.
+// issue records in e that its transition issues the documents in list. A standard document, such as a receipt, is
+// recorded by name.
+//
+// A document that the procedure declares needs a file, which comes from e or else from the case. The case's file is not
+// used if a reissue (the replacement of an incorrect result) has withdrawn it. If there is no file, issue returns a
+// refusal, unless the document is optional.
 func (d *env) issue(e *journal.Entry, list []procedure.IssuedDocument) error {
 	for _, issued := range list {
-		if !issued.IsAttachment() { // a standard document, such as the receipt, needs no file
+		if !issued.IsAttachment() {
 			e.Issued = append(e.Issued, issued)
 			continue
 		}
@@ -170,7 +184,8 @@ func (d *env) issue(e *journal.Entry, list []procedure.IssuedDocument) error {
 			latest = journal.FindDocument(d.c.Documents, name)
 		}
 
-		// A document may have been recorded without a file. WaiveNeeds lets a form or a preview do without one.
+		// A document that was received on paper has no file. Forms and previews set WaiveNeeds, so that they work
+		// without the file.
 		hasFile := latest != nil && latest.Files != ""
 		if hasFile {
 			e.IssuedFiles = casefile.Upsert(e.IssuedFiles, name, *latest, casefile.NameOfDocument)
@@ -181,8 +196,11 @@ func (d *env) issue(e *journal.Entry, list []procedure.IssuedDocument) error {
 	return nil
 }
 
-// NoFileToIssue returns the refusal of a move that issues a declared document of which the case has no file. Decide
-// cannot know that a file was erased, so its caller uses this refusal for that case.
+// NoFileToIssue returns the refusal for a transition that must issue a document for which the case has no file. The
+// event and document parameters are their names.
+//
+// It is exported because [Decide] cannot tell that a stored file has been erased. The caller checks for that, and then
+// returns the same refusal.
 func NoFileToIssue(m *procedure.Machine, c *casefile.Case, event, document string) error {
 	d := env{m: m, c: c, cmd: &Command{Event: event}}
 	reason := i18n.T("«%s» cannot be issued, because the case has no file for that document", d.titleOf(document))

@@ -12,53 +12,60 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// The limit of a wait for a date is a period that must run out, such as a public posting. Every other limit is the
-// latest time to act; this one is the earliest.
+// This file enforces mandatory waiting periods, such as the days for which a notice must be posted in public. A
+// procedure declares such a period as a state that waits for a date. The time limit of that state is the earliest time
+// at which the case may go on, whereas every other limit is the latest time to act.
 
 var (
 	textWaitBeyondCalendar = i18n.T("the waiting period must run out first, but it ends after the calendar's last day; ask an administrator to load a longer calendar")
 	textWaitShortened      = i18n.T("an action cannot shorten the waiting period; if the date is wrong, ask for a correction")
 )
 
-// periodRuns reports whether the case is in a waiting period that must run out, and that has time left.
+// periodRuns reports whether, at time now, the case is in a mandatory waiting period that has not ended, such as the
+// days for which a notice must be posted in public. During such a period, transitions that would cut it short are
+// refused.
 func (d *env) periodRuns(now time.Time) bool {
-	// The preview of a due date makes its moves at once. The test for an ended case is a safeguard, because an ending
-	// clears Wait.
+	// A preview of the due date makes all its transitions at once, so it must not be held up. The test for an ended
+	// case is only a safeguard, because ending a case clears Wait.
 	isPreview := d.waive&WaiveBy != 0
 	if d.c.Wait != procedure.WaitsForDate || d.c.Ended() || isPreview {
 		return false
 	}
 
-	// If the state has an automatic move, the procedure says how the period ends. Its other moves are deliberate exits.
+	// If the state has an automatic transition, the procedure itself says how the period ends. The state's other
+	// transitions are then deliberate early exits.
 	state := d.m.State(d.c.State)
 	if slices.ContainsFunc(state.Transitions, (*procedure.Transition).Automatic) {
 		return false
 	}
 
-	// A step that gets the rest of the total has no period of its own, and waiting that out would make the case late.
-	// limits is empty for a wait that gives a reason instead of a limit.
+	// A step whose limit is all the case's remaining time has no period of its own, and waiting that long would make
+	// the case late. limits is empty if the state declares a reason for waiting instead of a limit.
 	visit := &d.c.StepTimer
 	limits := state.Within.Limits
 	if visit.LimitIndex < len(limits) && limits[visit.LimitIndex].Limit.IsRest {
 		return false
 	}
 
-	// A period that the calendar does not cover has no due date to compare with. It still runs, unless it lasts until a
-	// date that has already passed.
+	// A period that ends outside the calendar's range has no due date to compare with. Treat it as running, unless it
+	// lasts until a date that has already passed.
 	if slices.Contains(d.c.BeyondCalendar(), sla.StepTimer) {
 		return !d.isPastDate(d.c.Value(visit.Limit.Until), now)
 	}
-	return now.Before(visit.Due) // false for a zero Due: a wait without a limit or a date holds nothing up
+	return now.Before(visit.Due) // false if Due is zero: a wait without a limit or a date blocks nothing
 }
 
-// isPastDate reports whether a value is a date before today. Such a date may lie before the calendar, and then has no
-// due date to compare.
+// isPastDate reports whether v is a date before the day of now. It compares dates rather than due times, so that it
+// also works for a date before the start of the working calendar, for which no due time can be computed.
 func (d *env) isPastDate(v procedure.Value, now time.Time) bool {
 	date, isDate := calendar.ParseDate(v.Text)
 	return isDate && date < d.cal.DateOf(now)
 }
 
-// skipsWait reports whether a branch of a move would take the case towards its result without the rest of the wait.
+// skipsWait reports whether a branch of a transition would cut short the current state's waiting period, such as a
+// public posting. That is so if the branch issues the case's result. It is also so if the branch takes the case onward,
+// and the case need not pass through the waiting state again. Sending the case back, or asking the applicant for
+// documents, does not count as going onward.
 func (d *env) skipsWait(trans *procedure.Transition, b *procedure.Branch) bool {
 	if slices.Contains(trans.Issues, procedure.Result) || slices.Contains(b.Issues, procedure.Result) {
 		return true
@@ -68,14 +75,18 @@ func (d *env) skipsWait(trans *procedure.Transition, b *procedure.Branch) bool {
 		return false
 	}
 
-	// A move is a return, even without sends_back, if the case has to come through the wait again.
+	// Find the states that the case can reach after this branch, without going beyond the waiting state. If they
+	// include the waiting state but no successful ending, the case has to wait again. The branch then skips nothing,
+	// even if it is not declared with sends_back.
 	stopsAtWait := func(from *procedure.State, _ *procedure.Transition) bool { return from != wait }
 	reachable := d.m.Ahead(b.To, stopsAtWait)
 	isResult := func(s *procedure.State) bool { return s.Outcome == procedure.Done }
 	return slices.ContainsFunc(reachable, isResult) || !slices.Contains(reachable, wait)
 }
 
-// mustWait reports whether a move is impossible until the wait has run out, whichever branch its input chooses.
+// mustWait reports whether trans is impossible, whatever its input, until the case's mandatory waiting period (such as
+// a public posting) has ended. It returns false if no such period is running, or if some branch of trans is allowed
+// during the period.
 func (d *env) mustWait(trans *procedure.Transition, now time.Time) bool {
 	if !d.periodRuns(now) {
 		return false
@@ -84,7 +95,8 @@ func (d *env) mustWait(trans *procedure.Transition, now time.Time) bool {
 	return !slices.ContainsFunc(trans.Branches, isPossibleNow)
 }
 
-// checkWaitBeforeInput refuses a move that must wait whatever its input, before the caller is asked for that input.
+// checkWaitBeforeInput returns a refusal if a mandatory waiting period, such as a public posting, blocks every branch
+// of trans. It runs before the input is validated, so that the caller is not asked for input in vain.
 func (d *env) checkWaitBeforeInput(trans *procedure.Transition, now time.Time) error {
 	if d.mustWait(trans, now) {
 		return d.refuseEarly()
@@ -92,7 +104,9 @@ func (d *env) checkWaitBeforeInput(trans *procedure.Transition, now time.Time) e
 	return nil
 }
 
-// checkWait refuses the chosen branch if it skips the rest of the wait, or keeps the case waiting for an earlier date.
+// checkWait enforces a mandatory waiting period, such as a public posting, once the transition's branch has been
+// chosen. It returns a refusal if the branch would skip the rest of the period. It also refuses input in the draft
+// entry e that would make the period end earlier.
 func (d *env) checkWait(e *journal.Entry, way route) error {
 	if !d.periodRuns(e.At) {
 		return nil
@@ -101,16 +115,16 @@ func (d *env) checkWait(e *journal.Entry, way route) error {
 		return d.refuseEarly()
 	}
 
-	// Only a move that stays in the wait can shorten it by a new date. An exit that skipsWait allows ends it anyway.
-	// date is nil if the period does not last until a date, or if the move does not set that date.
+	// A new date can shorten the period only if the case stays in the waiting state; an exit that skipsWait allows ends
+	// the period anyway. date is nil if the period's end does not come from a field, or if e does not set that field.
 	date := journal.FindFieldValue(e.Data, d.c.StepTimer.Limit.Until)
 	leavesWait := way.to != nil && way.to.Name != d.c.State
 	if date == nil || leavesWait {
 		return nil
 	}
 
-	// The move sets the date that the case goes on waiting for. It must not bring that date forward, or into the past.
-	// A date before the calendar begins has no due date, which IsLater takes for the latest, so it needs isPastDate.
+	// Refuse a date that is earlier than the current end, or in the past. The second test is needed because a date
+	// before the start of the calendar gives a zero due time, which IsLater treats as the latest.
 	due, err := d.valueDue(date.Value, calendar.Ending{})
 	if err != nil {
 		return err
@@ -121,14 +135,15 @@ func (d *env) checkWait(e *journal.Entry, way route) error {
 	return nil
 }
 
-// refuseEarly refuses a move that comes before the end of the wait. If the calendar covers that end, it names the first
-// whole minute at which the move is possible.
+// refuseEarly returns the refusal for a transition that is attempted before a mandatory waiting period has ended. The
+// refusal gives the first whole minute at which the transition is possible, unless the period ends beyond the range of
+// the working calendar.
 func (d *env) refuseEarly() error {
 	if d.c.StepTimer.Due.IsZero() {
 		return d.refuse(casefile.CodeTimer, textWaitBeyondCalendar, sla.StepTimer)
 	}
 
-	from := d.c.StepTimer.Due.Add(time.Minute - calendar.Tick).Truncate(time.Minute) // rounded up
+	from := d.c.StepTimer.Due.Add(time.Minute - calendar.Tick).Truncate(time.Minute) // round up to a whole minute
 	reason := i18n.T("the waiting period must run out first; this action is possible from %s", d.minute(from))
 	return withUntil(d.refuse(casefile.CodeTimer, reason, sla.StepTimer), from)
 }

@@ -11,8 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// actor returns who answers for what an entry does (law 4): the officer who made it, or who asked for the correction
-// that it carries out. If no officer of the district did, it is the unit that had the case.
+// actor returns the party that a finding should name for the action recorded in entry e. An action is charged to
+// whoever performed it (law 4 of package engine).
+//
+// That is the officer who made the entry or, for a correction, the officer who requested it. If no officer of this
+// district acted, actor returns the unit to which the case was assigned.
 func (s *search) actor(e *history.Entry) Party {
 	officer := e.Actor
 	onBehalfOf := e.For
@@ -20,31 +23,36 @@ func (s *search) actor(e *history.Entry) Party {
 	if correction := e.Correction; correction != nil {
 		officer = correction.By
 		onBehalfOf = correction.For
-		at = s.requestOf(e).At // the officer may have changed units by the time that a head confirms it
+		at = s.requestOf(e).At // the officer may have changed units before a head confirmed the correction
 	}
 
-	// An officer who acts for a colleague does so in that colleague's unit. A case has no holder before its opening or
-	// after its end, and the unit that gets it with the entry then stands in.
+	// An officer who acts for a colleague counts as a member of the colleague's unit. A case has no assignee before it
+	// is opened or after it has ended, so fall back on the unit to which e assigns the case.
 	holdingUnit := cmp.Or(e.Before.Assignee.Unit, e.Assignee.Unit)
 	unit := cmp.Or(
 		s.UnitOfOfficer(onBehalfOf, at, holdingUnit),
 		s.UnitOfOfficer(officer, at, holdingUnit),
 	)
-	if unit == "" { // as for an act of the applicant, of the engine or of another district's officer
+	if unit == "" { // the actor is, for example, the applicant, the engine or another district's officer
 		return Party{Part: Held, Unit: holdingUnit}
 	}
 	return Party{Part: Held, Unit: unit, Officer: officer}
 }
 
-// requestOf returns the entry that asked for a correction. That is the correction itself if it needed no request.
+// requestOf returns the entry in which an officer asked a head to approve the given correction. If the correction
+// needed no approval, requestOf returns the correction itself.
 func (s *search) requestOf(correction *history.Entry) *history.Entry {
 	return &s.Entries[cmp.Or(correction.Correction.Request, correction.Seq)-1]
 }
 
-// mergeEpisode replaces the findings of the current indicator by one that cites all their entries. It states the
-// condition of the first, so a detector looks for the gravest condition first. If the findings name different parties,
-// that sentence would blame one for the acts of all. The result then covers the whole period, and its condition is the
-// argument shared.
+// mergeEpisode merges all the findings that the running detector has added into one finding, which cites all their
+// entries. A detector calls it last, so that it reports a case only once.
+//
+// If the findings all blame the same party, the merged finding keeps the explanatory sentence (Condition) and the
+// period of the first one added. A detector should therefore check its most serious condition first.
+//
+// If the findings blame different parties, that sentence would blame one party for the acts of all. The merged finding
+// then uses the sentence given as the argument, and covers the whole period.
 func (s *search) mergeEpisode(shared i18n.Text) {
 	parts := s.found[s.first:]
 	if len(parts) < 2 {
@@ -75,13 +83,15 @@ func (s *search) mergeEpisode(shared i18n.Text) {
 	s.add(whole.At, gravest)
 }
 
-// partyAtFault returns who made the mistake that an entry corrects.
+// partyAtFault returns the unit and officer who made a mistake, given the entry that corrects it. For example, if e
+// corrects the time of receipt, the result is the officer who entered the application late.
 func partyAtFault(e *history.Entry) Party {
 	assignee := e.AtFault()
 	return Party{Part: Held, Unit: assignee.Unit, Officer: assignee.Officer}
 }
 
-// timersStoppedBy returns the deadlines that an entry stops or pauses, as they were before it.
+// timersStoppedBy returns the case's deadline timers that entry e stops or pauses, as they were just before e. It omits
+// the timer of the current step, and any timer that only measures time without setting a deadline.
 func timersStoppedBy(e *history.Entry) (timers []*sla.Timer) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
@@ -94,7 +104,8 @@ func timersStoppedBy(e *history.Entry) (timers []*sla.Timer) {
 	return timers
 }
 
-// lastAssignee returns the last holder who owed work on an earlier case.
+// lastAssignee returns the unit and officer that last had work to do on an earlier case, such as a voided case that the
+// current case replaces.
 func lastAssignee(earlier *journal.Predecessor) []Party {
 	return []Party{{Part: Held, Unit: earlier.Unit, Officer: earlier.Officer}}
 }

@@ -14,13 +14,15 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// missingApology finds a delay that was not announced as the law requires. Under Decree 61/2018 art. 19.9, an office
-// that will be late must apologise in writing at least a day before, with the reason and a new date, and may do so only
-// once. No apology is owed for a limit so short that no whole day lies between its start and end. All apologies of a
-// case are one episode.
+// missingApology is the detector for delays that were not announced to the applicant as the law requires. Under Decree
+// 61/2018 art. 19.9, an office that will be late must apologise in writing at least a day before the due date, giving
+// the reason and a new date. It may do so only once.
+//
+// The detector reports a missing, late or repeated apology, and merges these into one finding per case. No apology is
+// required if the time limit is so short that no whole day lies between its start and its end.
 type missingApology struct{}
 
-// The conditions of missingApology.
+// The sentences that explain a finding of missingApology; see Finding.Condition.
 var (
 	apologyOmitted     = i18n.T("«{timer}» ran out on {to} without an apology or a new date, which {holder} had to send by {from}")
 	apologyRepeated    = i18n.T("The applicant was promised a new date on {from}, and {holder} promised another on {to}; the law allows only one")
@@ -37,8 +39,11 @@ func (d missingApology) find(s *search) {
 	s.mergeEpisode(apologiesBySeveral)
 }
 
-// findOmitted finds a timer that ran out without an apology although the procedure let the holder issue one. Nobody
-// could issue one for a case that was not entered yet when it was owed.
+// findOmitted adds a finding if entry e records that a case timer expired, and the applicant had received no apology
+// for the delay.
+//
+// It adds none if the procedure offered no way to apologise. Nor does it add one if nobody is to blame for the
+// omission; see owedApology.
 func (missingApology) findOmitted(s *search, e *history.Entry) {
 	if !e.IsOverdue() || e.Deadline.Timer == sla.StepTimer {
 		return
@@ -57,8 +62,11 @@ func (missingApology) findOmitted(s *search, e *history.Entry) {
 	}
 }
 
-// findRepeated finds a second promised date within one run of a timer. A correction counts if it puts the date off,
-// unless it only mends a typo.
+// findRepeated adds a finding if entry e promises the applicant a new due date for the second time since the timer last
+// started. The law allows only one apology with such a promise.
+//
+// Correcting the promised date to a later one also counts as a second promise. A correction on the day of the apology
+// does not, because it is taken to mend a typing mistake.
 func (missingApology) findRepeated(s *search, e *history.Entry, promise *sla.Change) {
 	previous := s.lastApology(e)
 	timer := e.Before.DeclaredTimer(promise.Timer)
@@ -80,14 +88,17 @@ func (missingApology) findRepeated(s *search, e *history.Entry, promise *sla.Cha
 	})
 }
 
-// findLate finds a first apology that came too late. Whoever owed it is answerable, and not whoever made up for that.
+// findLate adds a finding if the applicant's first apology for a delay was sent after the deadline for apologising.
+// Entry e issued the apology, and the promise argument records the new date that it gave. The finding blames whoever
+// should have apologised in time, who may not be the officer who finally did.
 func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change) {
 	timer := e.Before.DeclaredTimer(promise.Timer)
 	if promise.Timely || hasApologised(s.lastApology(e), timer) {
 		return
 	}
 
-	// A day that was closed afterwards, or a later time of receipt, may have made the apology timely.
+	// The apology may have become timely in hindsight, if a holiday was declared afterwards or the time of receipt was
+	// corrected.
 	cal, due := s.correctedDue(e, promise.Timer, promise.Due)
 	if cal.DateOf(e.At) < cal.DueDate(due) {
 		return
@@ -99,18 +110,18 @@ func (missingApology) findLate(s *search, e *history.Entry, promise *sla.Change)
 	}
 }
 
-// correctedDue returns the due date that a timer had at an entry, as postponed since by closures or by a corrected time
-// of receipt, and the calendar that gave it.
+// correctedDue takes the due date that the named timer had at entry e, and applies any later corrections that postponed
+// it. Examples are a holiday that was declared afterwards, and a corrected time of receipt. It returns the calendar
+// that produced the corrected date, and the date itself.
 func (s *search) correctedDue(e *history.Entry, timer string, due time.Time) (*calendar.Calendar, time.Time) {
 	cal := e.DayCalendar
 	for _, later := range s.Entries[e.Seq:] {
 		if later.Kind != journal.Recomputed && !later.PostponesReceipt() {
 			continue
 		}
-		// OldDue tells whether the change is about this due date, and not about one that a restart or an extension has
-		// set since. A corrected calendar can also bring a running due date forward, as when a holiday becomes a
-		// working day. That is ignored, because the holder is not to be judged by a date earlier than the one that they
-		// were shown.
+		// Compare OldDue to skip changes to a different due date, which a restart or an extension may have set since.
+		// Also skip corrections that bring the date forward, as when a holiday becomes a working day: officers must not
+		// be judged by an earlier date than they were shown.
 		for i := range later.TimerChanges {
 			change := &later.TimerChanges[i]
 			if change.Timer == timer && change.OldDue.Equal(due) && change.Due.After(due) {
@@ -120,8 +131,8 @@ func (s *search) correctedDue(e *history.Entry, timer string, due time.Time) (*c
 		}
 	}
 
-	// The entries of a survey end with its period, so the closures that were entered later are only in Recounts. A
-	// recount always postpones, so its direction needs no test.
+	// In a report on a past period, s.Entries stops at the end of that period. Later calendar corrections then appear
+	// only in s.Recalculations. Those always postpone the date, so there is no need to check their direction.
 	for _, recalculation := range s.Recalculations {
 		if recalculation.Entry.At.After(s.Until) && recalculation.Timer == timer && recalculation.OldDue.Equal(due) {
 			cal = s.ConfigLog.Calendar(recalculation.Entry.Calendar)
@@ -131,7 +142,8 @@ func (s *search) correctedDue(e *history.Entry, timer string, due time.Time) (*c
 	return cal, due
 }
 
-// eachPromise calls visit for each promised date.
+// eachPromise calls visit for each timer change in which an apology promised the applicant a new due date, in journal
+// order.
 func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
@@ -143,39 +155,47 @@ func (s *search) eachPromise(visit func(*search, *history.Entry, *sla.Change)) {
 	}
 }
 
-// owedApology returns who had to apologise for a timer by a deadline before e, and whether anybody had to. As a rule
-// that is whoever could have done so for longest on the last day or, if nobody had working time for it then, the unit
-// that held the case at the deadline. For a deadline in a gap, as while the case had ended by mistake, it is whoever is
-// charged with the gap.
+// owedApology returns who is to blame for not sending the applicant an apology for delay by the given deadline. It
+// returns false if nobody is to blame. The name identifies the timer concerned. Entry e revealed the omission, and is
+// either the timer's expiry or a late apology.
+//
+// The first of these rules that applies decides:
+//
+//   - If the case had no assignee at the deadline, as after a mistaken ending, blame the party that is charged with
+//     that time.
+//   - Blame whoever had the most working time to apologise on the day of the deadline.
+//   - If nobody had any such time, blame the unit that had the case at the deadline.
 func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) (Party, bool) {
 	timer := e.Before.DeclaredTimer(name)
-	// The deadline is zero if apologyDeadline finds that none is owed, as for a very short limit. An apology in the
-	// voided case that this one replaces counts for it too. Without that case's journal, the account cannot tell whose
-	// time it was, so nobody is named.
+	// A zero deadline means that no apology is required. If this case replaces a voided case, an apology sent in the
+	// voided case counts too. If the voided case's journal is unavailable, it is not known who had the case, so blame
+	// nobody.
 	if deadline.IsZero() || s.hasApologisedBeforeVoid(timer) || s.lacksVoidedCase() {
 		return Party{}, false
 	}
 
-	// A deadline can lie before the opening if the timer counts from an earlier receipt, or was taken over from a
-	// voided case. Nobody could apologise in this case then, but the holder of a voided one may have had to.
+	// The deadline can precede the opening of the case, if the application was entered late or the timer continues from
+	// a voided case. Nobody could apologise in this case then, but the voided case's assignee may have had to.
 	if !deadline.After(s.Case.Opened) && !s.wasApologyOwedBeforeVoid(timer, deadline) {
 		return Party{}, false
 	}
 
-	// If a migration has since brought the due date forward, nobody knew at the deadline that an apology was owed.
+	// If a migration has since brought the due date forward, nobody knew at the deadline that an apology was needed.
 	if s.wasShortened(name, deadline, e) {
 		return Party{}, false
 	}
 
-	// The account has no span at a deadline before its start, or after the case was settled. Nobody owed work then.
+	// Find the span (interval of the case's time) in which the deadline fell. There is none before the application was
+	// received or after the case was resolved, when nobody had work to do.
 	a := s.breakdown()
 	last := a.SpanBefore(deadline)
 	if last == nil {
 		return Party{}, false
 	}
 
-	// A span without a visit is a gap. One with a Wait is time in which the holder would have owed no work, and so no
-	// apology. Here and below, IsOwn rules out time that is charged to no unit of this district, such as excused time.
+	// A span without a Visit is a gap, in which the case had no assignee. If Wait is set, the case would have been
+	// waiting anyway, so no apology was required. Here and below, IsOwn rules out time that is not charged to a unit of
+	// this district, such as time that a head has excused.
 	if last.Visit == nil {
 		return partyOf(last.Party), a.IsOwn(last.Party) && last.Wait == ""
 	}
@@ -183,25 +203,29 @@ func (s *search) owedApology(name string, deadline time.Time, e *history.Entry) 
 		return partyOf(owing), a.IsOwn(owing)
 	}
 
-	// The holding unit answers only if its step offered an apology, and no ruling has excused that time.
+	// Blame the assigned unit only if its step offered an apology, and no head has excused that time.
 	isExcused := last.Party.Kind == attribution.ExcusedParty
 	return Party{Part: Held, Unit: last.Assignee.Unit}, offersApology(last) && !isExcused
 }
 
-// longestAbleToApologise returns the party that had the most working time, on the day of a deadline, in steps that let
-// it apologise. Officers count together as their unit, and one is named only if they had more than half of its time.
+// longestAbleToApologise returns the party that had the best opportunity to send the applicant an apology for delay. It
+// looks at the day on which the apology was due, from midnight until the deadline. It counts only steps from which an
+// apology can be sent.
+//
+// The result is the unit that had the case for the most working time. If one officer had more than half of that unit's
+// time, the result is that officer. The hadTime result is false if nobody had any such time.
 func (s *search) longestAbleToApologise(deadline time.Time) (longest attribution.Party, hadTime bool) {
-	// A deadline at midnight belongs to the day that it ends.
+	// A deadline at midnight belongs to the day that is ending.
 	midnight := s.Calendar.Midnight(s.Calendar.DateOf(deadline.Add(-calendar.Tick)))
 
 	var able attribution.Charges
 	for _, span := range s.breakdown().Spans {
-		if span.Wait == "" && offersApology(&span) { // the time of a wait or a suspension is not the holder's to work in
+		if span.Wait == "" && offersApology(&span) { // nobody is expected to work on a waiting or suspended case
 			onLastDay := s.Calendar.Between(calendar.Later(span.From, midnight), calendar.Earliest(span.To, deadline))
 			able.Add(partyToApologise(&span), onLastDay)
 		}
 	}
-	if len(able) == 0 { // Add keeps no party without time, so the spans of other days leave nothing
+	if len(able) == 0 { // Add drops parties with no time, so spans on other days add nothing
 		return attribution.Party{}, false
 	}
 
@@ -214,8 +238,11 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest attribution
 	return unit.Party, true
 }
 
-// partyToApologise returns whose time a span is, as far as an apology goes. A ruling that charges the time to a unit
-// relieves the officer, but changes no holder, so the duty stays with the unit that had the case.
+// partyToApologise returns who was responsible for apologising to the applicant for a delay during the given span. That
+// is normally the party that is charged with the span's time.
+//
+// A supervisor may have ruled afterwards that some unit is to be charged with that time. Such a ruling relieves the
+// officer, but the duty to apologise stays with the unit that was originally responsible.
 func partyToApologise(span *attribution.Span) attribution.Party {
 	if span.Reason == attribution.Ruled && span.Party.Kind != attribution.ExcusedParty {
 		return span.Unruled.Party.WithoutOfficer()
@@ -223,19 +250,24 @@ func partyToApologise(span *attribution.Span) attribution.Party {
 	return span.Party
 }
 
-// offersApology reports whether the procedure offered an apology in a span.
+// offersApology reports whether the state that the case was in during span has a transition by which a person can issue
+// an apology for a delay.
 func offersApology(span *attribution.Span) bool {
 	return span.Visit != nil && span.Visit.State != nil && offers(span.Visit.State, procedure.Apology)
 }
 
-// couldApologise reports whether the procedure offered an apology just before an entry.
+// couldApologise reports whether the state that the case was in just before e has a transition by which a person can
+// issue an apology for a delay.
 func couldApologise(e *history.Entry) bool {
 	state := e.Machine.State(e.Before.State)
 	return state != nil && offers(state, procedure.Apology)
 }
 
-// apologyDeadline returns the close of the last day on which an apology for a timer with
-// that due is in time. It is zero if no apology is owed.
+// apologyDeadline returns the latest time at which an office may apologise for missing a timer's due date. That is
+// closing time on the previous working day. For a due date on Monday, it is normally closing time on Friday.
+//
+// It returns the zero time if no apology is required, because there is no due date or the time limit is too short. It
+// also returns zero if the calendar does not cover the dates.
 func apologyDeadline(cal *calendar.Calendar, timer *sla.Timer, due time.Time) time.Time {
 	if due.IsZero() {
 		return time.Time{}
@@ -246,14 +278,18 @@ func apologyDeadline(cal *calendar.Calendar, timer *sla.Timer, due time.Time) ti
 	if err != nil {
 		return time.Time{}
 	}
-	if cal.DateOf(deadline) <= cal.DateOf(timer.Started) { // no whole day lies between the start and the due date
+	// No apology is required if no whole working day lies between the start and the due date.
+	if cal.DateOf(deadline) <= cal.DateOf(timer.Started) {
 		return time.Time{}
 	}
 	return deadline
 }
 
-// wasShortened reports whether a migration brought the due of a timer forward between an instant and an
-// entry. At that instant nobody knew that an apology was owed.
+// wasShortened reports whether migrating the case to another version of its procedure made the named timer's due date
+// earlier. It considers only migrations after the given time and before entry e.
+//
+// The caller passes the deadline for apologising for a delay. If the due date was shortened only after that deadline,
+// nobody could have known in time that an apology was needed.
 func (s *search) wasShortened(timer string, since time.Time, e *history.Entry) bool {
 	shortens := func(change sla.Change) bool {
 		return change.Timer == timer && change.Due.Before(change.OldDue)
@@ -264,7 +300,8 @@ func (s *search) wasShortened(timer string, since time.Time, e *history.Entry) b
 	})
 }
 
-// lastApology returns the last apology before an entry, or nil.
+// lastApology searches backwards from the given entry, and returns the nearest earlier entry that issued an apology to
+// the applicant. It returns nil if there is none.
 func (s *search) lastApology(before *history.Entry) *history.Entry {
 	for i := before.Seq - 2; i >= 0; i-- {
 		if e := &s.Entries[i]; slices.Contains(e.Issued, procedure.Apology) {
@@ -274,12 +311,14 @@ func (s *search) lastApology(before *history.Entry) *history.Entry {
 	return nil
 }
 
-// hasApologised reports whether the last apology was given in a timer's current run.
+// hasApologised reports whether last, the latest apology to the applicant, was issued since t last started. last is nil
+// if there has been no apology.
 func hasApologised(last *history.Entry, t *sla.Timer) bool {
 	return last != nil && !last.EffectiveAt().Before(t.Started)
 }
 
-// offers reports whether a person can issue the document in a state.
+// offers reports whether a person can issue the given document, such as an apology, while a case is in the given state.
+// That is so if one of the state's manual transitions issues it, on any branch.
 func offers(state *procedure.State, document procedure.IssuedDocument) bool {
 	branchIssues := func(b procedure.Branch) bool { return slices.Contains(b.Issues, document) }
 	return slices.ContainsFunc(state.Transitions, func(transition *procedure.Transition) bool {

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Citations names journal entries by their sequence numbers, as in "entries 3, 7".
+// Citations formats the sequence numbers of journal entries for display, as in "entry 3" or "entries 3, 7".
 func Citations(seqs []int64) i18n.Text {
 	numbers := make([]string, len(seqs))
 	for i, seq := range seqs {

@@ -1,42 +1,41 @@
-// Package finding detects patterns in journals that deserve a review: a case that bounces between
-// offices, a case that stalls, a delay for which nobody apologised. Each
-// indicator belongs to a [Family], within which one episode gives one finding. A program that embeds the
-// engine does not need this package: cases and reports come with their findings.
+// Package finding detects patterns in case journals that deserve a review, such as a case that bounces between offices,
+// a case that stalls, or a delay for which nobody apologised. It also counts cases for reports. The engine calls it
+// when it shows a case, builds a report or runs an audit. A program that embeds the engine does not need to call it,
+// because cases and reports already include their findings.
 //
-// A [Finding] is a statement about one case, with the entries that prove it, the parties concerned
-// and the working time lost. A [Framework] is data: the indicators that an authority measures by,
-// each with a detector of this package, its parameters and the officially named misconduct
-// (manifestation) that it measures.
+// A [Finding] reports one pattern in one case, with the entries that show it, the parties concerned and the working
+// time lost. An [IndicatorSet] lists the patterns to look for. Each of its indicators names a detector in this package,
+// the detector's parameters, and the officially defined kinds of misconduct ("manifestations") that it measures.
+// Related indicators form a [Family], so that one incident is reported only once.
 //
-//	found, err := finding.Of(register, machine, entries, now)
+//	found, err := finding.Of(configLog, machine, entries, now)
 //
-// A case detector is a stateless function of one history. Every caller therefore gets the same
-// findings as of a given time (law 5), and a finding disappears when a later entry or a corrected
-// calendar refutes it: a day that is declared closed afterwards can remove a finding but never
-// create one. The same detectors read motcua's journals and, through [ForeignSystem], the logs
-// of other systems.
+// A detector for single cases is a pure function of the case's history, so every caller gets the same findings for a
+// given time (law 5). A finding disappears when a later entry or a corrected calendar refutes it. Declaring a past day
+// a holiday can remove a finding, but never creates one. With [ForeignSystem], findings can also be detected in the
+// event logs of other systems.
 //
-// Some findings arise only because time passes. Their detectors also say when they could fire next
-// ([FindWithNext]), so that stored findings need not be computed again before then.
+// Some findings arise just because time passes. [FindWithNext] returns when that could next happen, so that callers can
+// cache findings until then.
 //
-// Time is charged to whoever used it, and an act to whoever did it (law 4). The detectors of delay take
-// their parties and hours from the case's account, as every page and report does.
+// Time is charged to whoever used it, and an action to whoever performed it (law 4). The detectors of delay take their
+// parties and hours from the case's time breakdown, as every page and report does.
 //
-// Package loop has the rule on buck-passing. This package reads the passes for it from a journal and its trail. A
-// finding is not an accusation. The parties can answer it, but answers never change what is found.
+// To detect buck-passing, this package extracts the passes (actions that send a case away) from the journal and from
+// the earlier cases of the same application. Package loop then judges them. A finding is not an accusation. The parties
+// can answer it with an explanation, but answers never change what is found.
 //
 // The API of this package may change in any release.
 //
 // # Many cases
 //
-// A [Survey] reads a district's log once and collects, for a period, the findings of all
-// cases, the habits of offices ([OfficeFinding]) and a [Sum] of the cases.
+// A [Survey] reads a district's log once. For a given period, it collects the findings of all cases, the patterns that
+// span a unit's cases ([OfficeFinding]), and the totals ([Sum]).
 //
-// [RowOf] is the only function that counts a case. A Sum adds up its rows, and what each unit did.
-// It depends only on the histories and the period (law 5). All counts are integers; a
-// rate is a [Value] that names its denominator. Three due dates are tracked separately, because any
-// one alone can be gamed: the first promise, the date in force after lawful pauses, restarts and
-// extensions, and the date promised in an apology.
+// [RowOf] is the only function that decides how a case is counted. A Sum adds up those rows, and what each unit did. It
+// depends only on the histories and the period (law 5). All counts are integers, and a rate is a [Value] that includes
+// its denominator. Three due dates are tracked separately, because any one alone can be gamed: the original due date,
+// the date in force after lawful pauses, restarts and extensions, and the date promised in an apology.
 //
-// Procedures are enforced by package casefile.
+// This package only observes. Package decider enforces the rules of a procedure.
 package finding

@@ -10,14 +10,18 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// delayEpisode is one run of a timer for one of the units that delayed the case.
+// delayEpisode records that a unit's delay has already been reported for one run of a case timer (from a start to the
+// next stop or restart). Further delays by that unit in the same run are merged into the existing finding.
 type delayEpisode struct {
-	index int            // of its finding in search.found
-	state *casefile.Case // when the delay arose
+	index int            // the position of the finding in search.found
+	state *casefile.Case // the case when the delay arose
 }
 
-// addDelay adds a finding, which has its At and Since, about a delay that arose while the case stood as c. If the
-// episode has a finding already, that one grows by the evidence of f.
+// addDelay adds f, a finding that a unit delayed the case. Its At and Since fields must be set. The argument c is a
+// snapshot of the case during the delay.
+//
+// A unit gets only one finding of delay for each run of a case timer, from its start to its stop or restart. If the
+// unit already has one, addDelay merges f's evidence and times into it.
 func (s *search) addDelay(f Finding, c *casefile.Case) {
 	known := s.findingOfEpisode(f.Parties[0].Unit, c)
 	if known == nil {
@@ -36,7 +40,11 @@ func (s *search) addDelay(f Finding, c *casefile.Case) {
 	known.Since = calendar.Earliest(known.Since, f.Since)
 }
 
-// markIndirect sets Indirect in a finding whose Cites are sorted.
+// markIndirect sets f.Indirect if f blames a unit for a delay although another unit had the case. For example, time
+// lost to a vacant post is charged to the parent unit. Both units may then have findings that cite the same entries,
+// and [ID] uses Indirect to tell them apart.
+//
+// f.Evidence must be sorted, because its first entry determines which unit had the case.
 func (s *search) markIndirect(f *Finding) {
 	if f.Family == Delay && s.Machine != nil {
 		_, afterFirst := s.After(&s.Entries[f.Evidence[0]-1])
@@ -44,7 +52,11 @@ func (s *search) markIndirect(f *Finding) {
 	}
 }
 
-// findingOfEpisode returns the finding about a unit's delay in the same run of a timer as c, or nil.
+// findingOfEpisode returns the existing finding that blames the given unit for a delay, or nil if there is none.
+// Callers use it to avoid reporting one delay twice.
+//
+// The argument c is a snapshot of the case during the new delay. An existing finding counts only if it arose in the
+// same run of a case timer, with no stop or restart in between.
 func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
 	for _, episode := range s.delays {
 		f := &s.found[episode.index]
@@ -55,7 +67,8 @@ func (s *search) findingOfEpisode(unit string, c *casefile.Case) *Finding {
 	return nil
 }
 
-// isSameRun reports whether two states of a case lie in the same run of a timer, or both outside any.
+// isSameRun reports whether a and b, two snapshots of one case, fall within the same run of a case timer: some timer is
+// active in both, and was not restarted in between. It also returns true if neither snapshot has an active case timer.
 func isSameRun(a, b *casefile.Case) bool {
 	if !hasRunningTimer(a) {
 		return !hasRunningTimer(b)
@@ -67,12 +80,18 @@ func isSameRun(a, b *casefile.Case) bool {
 	})
 }
 
-// loopLifetime is how long after its last handover a loop still explains a delay. Without such a bound, a unit could answer
-// for the loop and then shelve the case for good.
+// loopLifetime is how long after a loop's last handover a delay is still reported as part of that loop. Without a
+// bound, a unit could explain the loop and then shelve the case indefinitely without a new finding.
 var loopLifetime = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// isInLoop reports whether a unit answers for a loop that had begun when a delay arose, that no progress had ended by
-// then, and that the delay has not outlived. Such a delay belongs to the loop's finding.
+// isInLoop reports whether a unit's delay is already covered by a finding that the unit passed the case back and forth
+// (a loop). Such a delay is not reported separately. The two times are the start and the end of the delay.
+//
+// A loop covers the delay if all of these hold:
+//
+//   - The loop had begun when the delay started.
+//   - The case made no progress between the loop's last entry and the start of the delay.
+//   - The delay ended less than loopLifetime after the loop did.
 func (s *search) isInLoop(unit string, arose, until time.Time) bool {
 	isEarlierProgress := func(e history.Entry) bool { return e.IsProgress && e.EffectiveAt().Before(arose) }
 	return slices.ContainsFunc(s.loops, func(loop Finding) bool {
@@ -83,7 +102,6 @@ func (s *search) isInLoop(unit string, arose, until time.Time) bool {
 	})
 }
 
-// hasRunningTimer reports whether any timer of a case is active.
 func hasRunningTimer(c *casefile.Case) bool {
 	return slices.ContainsFunc(c.Timers, func(k sla.Timer) bool { return k.Active })
 }

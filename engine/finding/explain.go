@@ -19,28 +19,30 @@ var placeholders = []string{
 
 var (
 	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
-	// optionalPattern matches a part of a message that is dropped if a placeholder in it is
-	// empty: "[, at {holder}]".
+	// optionalPattern matches a bracketed part of a message, such as "[, at {holder}]". The part is dropped if any
+	// placeholder in it is empty.
 	optionalPattern = regexp.MustCompile(`\[[^\[\]]*\]`)
 )
 
-// Names supplies the display names and local times that a message needs.
+// Names supplies the display names and the time zone that [Finding.Explain] needs to turn a finding into a sentence.
 type Names interface {
-	// Party returns the name of a unit or an officer, Timer the name of a timer.
+	// Party returns the display name of a unit or an officer. Timer returns the display name of a timer.
 	Party(Party) i18n.Text
 	Timer(name string) i18n.Text
-	// Zone returns the district's local time.
+	// Zone returns the district's time zone.
 	Zone() calendar.Zone
 }
 
-// Explain describes the finding in one sentence, by filling in the message of its indicator.
+// Explain returns a description of the finding for display, in lang. It takes the message template of indicator, which
+// must be the indicator that produced f, and fills in placeholders such as {holder} and {lost}. A part of the template
+// in square brackets is dropped if a placeholder in it is empty.
 func (f *Finding) Explain(indicator *Indicator, names Names, lang i18n.Lang) string {
 	valueOf := func(placeholder string) string {
 		return f.placeholderText(strings.Trim(placeholder, "{}"), names).In(lang)
 	}
 	isEmpty := func(placeholder string) bool { return valueOf(placeholder) == "" }
 
-	// The condition goes in first, because it has placeholders and optional parts of its own.
+	// Insert the condition first, because it has placeholders and optional parts of its own.
 	text := strings.ReplaceAll(indicator.Message.In(lang), "{condition}", f.Condition.In(lang))
 
 	text = optionalPattern.ReplaceAllStringFunc(text, func(part string) string {
@@ -52,34 +54,34 @@ func (f *Finding) Explain(indicator *Indicator, names Names, lang i18n.Lang) str
 	return placeholderPattern.ReplaceAllStringFunc(text, valueOf)
 }
 
-// partByPlaceholder maps the placeholders that name parties to their part. "units" is
-// absent and so names all parties.
+// partByPlaceholder says which of a finding's parties each placeholder lists. "units" is deliberately absent: a
+// placeholder that is not in the map lists all parties.
 var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned}
 
-// placeholderText returns what stands for the placeholder with that name in the finding's message.
+// placeholderText returns the text that replaces {name} in the message that explains f. For example, {lost} becomes the
+// working time lost, and {holder} becomes the names of the parties that had the case.
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {
 	case "count":
 		return i18n.Verbatim(strconv.Itoa(f.Count))
 	case "lost":
 		return calendar.DurationText(f.Lost)
-	case "shares": // a condition of overdue uses it, although an indicator's own message cannot
+	case "shares": // allowed in a Condition, but not in an indicator's own message
 		var hours []i18n.Text
 		for _, share := range f.Shares {
 			hours = append(hours, calendar.DurationText(share))
 		}
 		return i18n.Join(hours, ", ")
 	case "from":
-		// A finding about a case may have a due date here, for which midnight is 24:00 of the day before. One about an
-		// office has no Seq, because it cites no single journal. Its From is written as the start of a period, with
-		// 00:00.
+		// In a finding about a case, From may be a due date, so write midnight as 24:00 of the day before. A finding
+		// about a unit's pattern of work has no Seq. Its From is the start of a period, so write midnight as 00:00.
 		if f.Seq == 0 {
 			return i18n.Verbatim(names.Zone().Format(f.From, instantLayout))
 		}
 		return dueText(f.From, names.Zone())
 	case "to":
 		return dueText(f.To, names.Zone())
-	case "passes": // like "shares", it is only for a condition
+	case "passes": // like "shares", allowed only in a Condition
 		var passes []i18n.Text
 		for i := range f.Passes {
 			passes = append(passes, f.Passes[i].explain(names))
@@ -102,7 +104,8 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 
 const instantLayout = "{date} 15:04"
 
-// dueText formats a time that may be a due, as view.FormatDue does: midnight is 24:00 of the day before.
+// dueText formats t, which may be a due date, as a date and time in zone. Like view.FormatDue, it writes midnight as
+// 24:00 of the day before, so that a limit ending with 9 March does not appear to be due on 10 March.
 func dueText(t time.Time, zone calendar.Zone) i18n.Text {
 	justBefore := t.Add(-time.Nanosecond)
 	isMidnight := zone.Local(justBefore).Day() != zone.Local(t).Day()

@@ -12,32 +12,34 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
-// IndicatorSet is a checked set of indicators with their detectors. It is immutable and
-// safe for concurrent use.
+// IndicatorSet is a validated set of indicators, ready to run. An indicator is a rule that either detects a pattern in
+// cases, or computes a statistic for reports (a reading). Create an IndicatorSet with [NewIndicatorSet]. It is
+// immutable and safe for concurrent use.
 type IndicatorSet struct {
 	data    indicator.Data
 	json    string
 	version string
 
-	cases    []configured[caseDetector]   // by Rank
-	offices  []configured[officeDetector] // by Rank
+	cases    []configured[caseDetector]   // sorted by Rank
+	offices  []configured[officeDetector] // sorted by Rank
 	readings []configured[statistic]      // in the order of readingKinds
 }
 
-// configured is an indicator with the detector, or reading, that was built from its
-// parameters.
+// configured pairs an indicator with the detector or statistic that was built from its parameters.
 type configured[D any] struct {
 	indicator *indicator.Indicator
 	detector  D
 }
 
-// NewIndicatorSet checks the data and builds its detectors. If there are errors, it returns no
-// framework; the errors of indicators come first, by id. It ignores detectors and parameters that have been retired.
+// NewIndicatorSet validates data and builds the detectors that it names. If data is invalid, it returns nil and the
+// errors, starting with those of the indicators in order of id. Detectors and parameters that only earlier releases
+// supported are ignored.
 func NewIndicatorSet(data IndicatorSetData) (*IndicatorSet, []Diagnostic) {
 	data.Indicators = slices.Clone(data.Indicators)
 	slices.SortFunc(data.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 
-	// The version covers what is retired too, because registers have recorded it.
+	// Compute the version before removing the retired parts, because configuration logs have recorded versions that
+	// include them.
 	indicatorSet := &IndicatorSet{}
 	indicatorSet.identify(data)
 	data, _ = indicator.WithoutRetired(data)
@@ -46,7 +48,7 @@ func NewIndicatorSet(data IndicatorSetData) (*IndicatorSet, []Diagnostic) {
 	check := checker{data: &data}
 	for i := range data.Indicators {
 		ind := &data.Indicators[i]
-		// A nil result matches no case. Its fault has been recorded, and the loop goes on to find the others.
+		// A nil result matches no case. Its error has been recorded, so continue in order to collect the other errors.
 		switch built := check.buildIndicator(ind).(type) {
 		case caseDetector:
 			indicatorSet.cases = append(indicatorSet.cases, configured[caseDetector]{ind, built})
@@ -76,7 +78,8 @@ func sortByRank[D any](list []configured[D]) {
 	})
 }
 
-// identify sets the JSON and the version of the framework from its data.
+// identify sets f.json to the canonical JSON of data, and f.version to a string that includes its hash; see
+// [IndicatorSet.Version].
 func (f *IndicatorSet) identify(data IndicatorSetData) {
 	canonical, err := json.Marshal(data)
 	if err != nil {
@@ -88,18 +91,18 @@ func (f *IndicatorSet) identify(data IndicatorSetData) {
 	f.version = data.Name + "@" + data.Edition + "#" + hex.EncodeToString(sum[:])[:12]
 }
 
-// Version identifies the framework in findings: name@edition#, then the first
-// 12 hexadecimal digits of the SHA-256 of its data.
+// Version returns the string that identifies the indicator set in findings. It has the form name@edition#hash, where
+// hash is the first 12 hexadecimal digits of the SHA-256 of [IndicatorSet.JSON].
 func (f *IndicatorSet) Version() string { return f.version }
 
-// Data returns the framework's data with the indicators sorted by id. The caller must
-// not change it.
+// Data returns the definition of the indicator set, with the indicators sorted by id. The caller must not modify it.
 func (f *IndicatorSet) Data() IndicatorSetData { return f.data }
 
-// JSON returns the canonical form of the data, which Version hashes.
+// JSON returns the definition of the indicator set as canonical JSON. [IndicatorSet.Version] includes a hash of this
+// text.
 func (f *IndicatorSet) JSON() string { return f.json }
 
-// Indicator returns the indicator with an id, or nil. The caller must not change it.
+// Indicator returns the indicator with the given id, or nil. The caller must not modify it.
 func (f *IndicatorSet) Indicator(id string) *Indicator {
 	compareID := func(ind indicator.Indicator, id string) int { return strings.Compare(ind.ID, id) }
 	i, found := slices.BinarySearchFunc(f.data.Indicators, id, compareID)
@@ -109,10 +112,11 @@ func (f *IndicatorSet) Indicator(id string) *Indicator {
 	return &f.data.Indicators[i]
 }
 
-// CaseIndicators returns the sorted ids of the indicators that look at single cases.
+// CaseIndicators returns the sorted ids of the indicators that detect a pattern within a single case.
 func (f *IndicatorSet) CaseIndicators() []string { return sortedIDs(f.cases) }
 
-// OfficeIndicators returns the sorted ids of the indicators that need a district's log.
+// OfficeIndicators returns the sorted ids of the indicators that detect a pattern across a unit's cases. These run only
+// in a [Survey] of a district's log.
 func (f *IndicatorSet) OfficeIndicators() []string { return sortedIDs(f.offices) }
 
 func sortedIDs[D any](list []configured[D]) (ids []string) {
@@ -123,13 +127,15 @@ func sortedIDs[D any](list []configured[D]) (ids []string) {
 	return ids
 }
 
-// Reading is an indicator that counts, with its values.
+// Reading holds the values of an indicator that computes a statistic, such as the on-time rate, instead of detecting a
+// pattern.
 type Reading struct {
 	Indicator *indicator.Indicator
 	Values    []Value
 }
 
-// Readings evaluates the indicators that count, in the order in which reports show them.
+// Readings computes the set's statistics, such as the on-time rate, from the totals in sum. It returns them in the
+// order in which reports show them.
 func (f *IndicatorSet) Readings(sum *Sum) (readings []Reading) {
 	for _, r := range f.readings {
 		readings = append(readings, Reading{r.indicator, r.detector.Values(sum)})
@@ -137,7 +143,8 @@ func (f *IndicatorSet) Readings(sum *Sum) (readings []Reading) {
 	return readings
 }
 
-// checker collects the faults of a framework's data while it builds the detectors.
+// checker validates the definition of an indicator set while it builds the detectors, and collects the errors in
+// diagnostics.
 type checker struct {
 	data        *indicator.Data
 	diagnostics []indicator.Diagnostic
@@ -147,11 +154,11 @@ func (c *checker) addError(path string, msg i18n.Msg, args ...any) {
 	c.diagnostics = append(c.diagnostics, indicator.Diagnostic{Path: path, Text: i18n.T(msg, args...)})
 }
 
-// idPattern matches ids: lower-case words joined by hyphens.
+// idPattern matches a valid id: lower-case words joined by hyphens, such as "ping-pong".
 var idPattern = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// buildIndicator checks an indicator and builds its detector or reading. It returns nil
-// if the indicator names neither, or an unknown one.
+// buildIndicator validates ind and builds its implementation: a caseDetector, an officeDetector or, for a reading, a
+// statistic. It records any errors in c. It returns nil if ind names no detector or reading, or an unknown one.
 func (c *checker) buildIndicator(ind *indicator.Indicator) any {
 	path := "indicators." + ind.ID
 	if !idPattern.MatchString(ind.ID) {
@@ -177,7 +184,9 @@ func (c *checker) buildIndicator(ind *indicator.Indicator) any {
 	return c.build(detectorKinds, ind.Detector, path+".detector", path+".with", ind.Parameters, i18n.T("detector"))
 }
 
-// checkMeasures checks that the manifestations which an indicator measures are declared, and measurable.
+// checkMeasures validates an indicator's "measures" list. Each id in the list names a manifestation, an officially
+// defined kind of misconduct that the indicator claims to measure. checkMeasures records an error at the given path if
+// the indicator set does not declare an id, or declares that it cannot be measured.
 func (c *checker) checkMeasures(path string, ids []string) {
 	for _, id := range ids {
 		i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id })
@@ -190,7 +199,8 @@ func (c *checker) checkMeasures(path string, ids []string) {
 	}
 }
 
-// buildReading checks an indicator that counts and builds its reading.
+// buildReading validates ind, an indicator that computes a statistic for reports (a reading) instead of detecting a
+// pattern, and returns its implementation. It records any errors under path, and returns nil if the reading is unknown.
 func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 	if ind.Detector != "" {
 		c.addError(path+".reading", "specify a detector or a reading, not both")
@@ -208,8 +218,11 @@ func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 	return c.build(readingKinds, ind.Reading, path+".reading", path+".with", ind.Parameters, i18n.T("reading"))
 }
 
-// build builds the kind with that name from the given parameters, or returns nil if the name is unknown. namePath and
-// paramsPath locate the faults, and noun is the word for the kind in their messages.
+// build constructs the detector or statistic that an indicator selects by name, using the indicator's parameters. It
+// looks the name up among the known kinds, and returns nil if it is not there.
+//
+// It records an unknown name as an error at namePath, and invalid parameters as errors at paramsPath. The noun is the
+// word for the thing being built in error messages: "detector", or "reading" for a statistic.
 func (c *checker) build(
 	known []kind, name, namePath, paramsPath string, given []indicator.Parameter, noun i18n.Text,
 ) any {
@@ -242,7 +255,8 @@ func (c *checker) checkManifestations() {
 	}
 }
 
-// checkMessage checks that an indicator has a message and that its placeholders exist.
+// checkMessage validates the message template that explains an indicator's findings. It records an error at path if the
+// message is missing, or uses an unknown {placeholder} in either language.
 func (c *checker) checkMessage(path string, message i18n.Text) {
 	if message.IsZero() {
 		c.addError(path, "the message that explains a finding is missing")

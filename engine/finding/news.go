@@ -7,8 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// NewSince returns the indexes of those findings of a history that are new, or have a new indicator or party, since
-// the last of some earlier entries. These are the beginning of its journal. Errors come from history.Of.
+// NewSince returns the indexes of the findings that have appeared since an earlier point in a case. It is used to
+// announce the findings that new entries have caused. A finding also counts as new if its indicator has changed or it
+// names another party.
+//
+// The arguments are the case's history, its current findings, and its journal up to the earlier point. NewSince returns
+// an error if that journal cannot be replayed, or if related cases cannot be loaded.
 func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry) (indexes []int, err error) {
 	var known []Finding
 	if len(found) > 0 && len(earlier) > 0 {
@@ -23,7 +27,7 @@ func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry)
 	}
 
 	for i := range found {
-		// A known finding is continued only once, because a second one may cite its entries too.
+		// Match each known finding only once, because a second, new finding may cite the same entries.
 		if at := slices.IndexFunc(known, found[i].continues); at >= 0 {
 			known = slices.Delete(known, at, at+1)
 		} else {
@@ -33,7 +37,9 @@ func NewSince(r ConfigLog, h *History, found []Finding, earlier []journal.Entry)
 	return indexes, nil
 }
 
-// continues reports whether f has the indicator and some evidence of an earlier finding, and names nobody else.
+// continues reports whether f is just a later version of the given finding, and so need not be announced as new. That
+// is so if f has the same indicator, cites at least one of the same entries, and names no additional party. A finding
+// that blames nobody never continues one that blames somebody, or vice versa.
 func (f *Finding) continues(earlier Finding) bool {
 	if f.IsRoute() != earlier.IsRoute() {
 		return false

@@ -11,58 +11,62 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// OfficeFinding is a statement about a habit of a unit. It assigns no blame for any single case.
+// OfficeFinding reports a pattern across many cases of one unit, such as leaving hard cases untouched while finishing
+// easy ones. It assigns no blame for any single case.
 type OfficeFinding struct {
-	// Indicator is the indicator's id, Framework the version that defines it.
+	// Indicator is the id of the rule that produced the finding. IndicatorSet is the version of the indicator set that
+	// defines the rule.
 	Indicator    string `json:"indicator"`
 	IndicatorSet string `json:"indicator_set"`
-	// At is when the habit was proven. From and To bound the period concerned.
+	// At is when the pattern was established. From and To bound the period concerned.
 	At   time.Time `json:"at"`
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
-	// Count is the number of cases concerned. Cites are the entries that prove it.
+	// Count is the number of cases concerned. Evidence lists the entries that show the pattern.
 	Count    int        `json:"count"`
 	Evidence []Citation `json:"evidence"`
-	// District is the district in whose log it was found.
+	// District is the district in whose log the pattern was found.
 	District string `json:"-"`
 	// Unit is the id of the unit.
 	Unit string `json:"unit,omitempty"`
-	// Parameters are the indicator's thresholds.
+	// Parameters holds the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
 }
 
-// Citation identifies an entry of a case.
+// Citation identifies one journal entry of one case.
 type Citation struct {
 	Case string `json:"case"` // the id of the case
 	Seq  int64  `json:"seq"`  // the sequence number of the entry in its journal
 }
 
-// officeDetector finds a pattern that spans cases. Unlike a caseDetector it has
-// state, so a Framework holds only a prototype and every scan works on a copy.
+// officeDetector detects a pattern across many cases. Unlike a caseDetector, it accumulates state. An IndicatorSet
+// therefore holds only a prototype, and each scan of a district's log works on a fresh copy.
 type officeDetector interface {
-	// fresh returns a detector with the same parameters that has seen nothing.
+	// fresh returns a detector with the same parameters and no accumulated state.
 	fresh() officeDetector
-	// observe takes in the scan's current entry and reports the findings it proves.
+	// observe processes the scan's current entry, and reports any findings to the scan.
 	observe(*officeScan)
 }
 
-// officeScan runs the office detectors of one framework over one calendar quarter of a district's log.
-// Its memory is bounded by the number of units, open cases and findings.
+// officeScan looks for patterns across cases, by feeding one calendar quarter of a district's log to the office
+// detectors of an indicator set. Its memory use is bounded by the number of units, open cases and findings.
 type officeScan struct {
 	district     string
 	indicatorSet *IndicatorSet
 	detectors    []configured[officeDetector]
-	from, until  time.Time // the start of the quarter, and of the next
+	from, until  time.Time // the start of the quarter, and the start of the next quarter
 	found        []OfficeFinding
 
-	indicator *indicator.Indicator // of the detector that is running
-	history   *history.History     // of the current entry's case, up to that entry
+	indicator *indicator.Indicator // the indicator whose detector is running
+	history   *history.History     // the current entry's case, up to and including that entry
 	entry     *history.Entry
-	cal       *calendar.Calendar // in force on the entry's day
+	cal       *calendar.Calendar // the calendar in force on the entry's day
 	now       time.Time
 }
 
-// newOfficeScan starts a scan for the quarter that contains an instant.
+// newOfficeScan returns a scan that looks for patterns across cases in one calendar quarter. The given time selects the
+// quarter. For example, a time in May selects 1 April to 30 June, in the calendar's time zone. The scan gets its own
+// copies of the detectors, because they accumulate state.
 func newOfficeScan(indicatorSet *IndicatorSet, cal *calendar.Calendar, at time.Time) *officeScan {
 	detectors := slices.Clone(indicatorSet.offices)
 	for i := range detectors {
@@ -79,7 +83,8 @@ func newOfficeScan(indicatorSet *IndicatorSet, cal *calendar.Calendar, at time.T
 	}
 }
 
-// add takes in the next entry of the log, which is the last entry of h.
+// add passes the next entry of the district's log to every detector. That entry must be the last entry of h, the
+// history of its case.
 func (s *officeScan) add(h *history.History) {
 	e := &h.Entries[len(h.Entries)-1]
 	s.history = h
@@ -93,7 +98,7 @@ func (s *officeScan) add(h *history.History) {
 	}
 }
 
-// report records a finding of the running detector.
+// report records f as a finding of the running detector, and fills in its district and indicator.
 func (s *officeScan) report(f OfficeFinding) {
 	f.District = s.district
 	f.Indicator = s.indicator.ID
@@ -102,11 +107,11 @@ func (s *officeScan) report(f OfficeFinding) {
 	s.found = append(s.found, f)
 }
 
-// citation identifies the current entry.
+// citation returns a reference to the entry being scanned.
 func (s *officeScan) citation() Citation { return Citation{s.history.Case.ID, s.entry.Seq} }
 
-// dueAfter returns when a limit that starts at from ends, or from itself if the
-// calendar does not reach that far.
+// dueAfter returns the due date of a time limit that starts at the given time. If the calendar cannot compute that
+// date, dueAfter returns the start time, so that the limit appears to have no length.
 func (s *officeScan) dueAfter(l calendar.Limit, from time.Time) time.Time {
 	due, _, err := s.cal.Due(l, from, nil)
 	if err != nil {
@@ -115,7 +120,8 @@ func (s *officeScan) dueAfter(l calendar.Limit, from time.Time) time.Time {
 	return due
 }
 
-// lastTimer returns the running timer of a case that is due last, or nil.
+// lastTimer returns the active case timer of c that has the latest due date. It returns nil if no active timer has a
+// due date.
 func lastTimer(c *casefile.Case) *sla.Timer {
 	var last *sla.Timer
 	for i := range c.Timers {

@@ -8,11 +8,16 @@ import (
 	"github.com/motcua/motcua/engine/loop"
 )
 
-// pingPongs finds two holders in another system who throw a case back and forth (A-B-A, or strict ping-pong in the
-// literature on ticket routing): the case goes out once more after "returns" returns in a row, or is returned for the
-// "worked"-th time. "level" says whether the holders are units, or officers of one unit.
+// pingPongs is the detector for a case that two assignees send back and forth (A-B-A). The literature on ticket routing
+// calls this strict ping-pong. The detector runs only on the event logs of other systems. A log does not show why a
+// case was handed over, so a finding names both assignees.
 //
-// A log shows neither why a case was handed over nor what came with it, so both holders are named.
+// The level field says whether the assignees are units, or officers of one unit. The other fields are two thresholds,
+// and reaching either raises a finding:
+//
+//   - returns counts consecutive returns without progress. The case must then be sent out once more, so a value of 1
+//     reports A-B-A-B.
+//   - worked counts all the returns between the two assignees, even if work was done in between.
 type pingPongs struct {
 	level           history.Level
 	returns, worked int
@@ -26,13 +31,16 @@ func buildPingPongs(p *params) any {
 	}
 }
 
-// pingPong is the ping-pong that ends with one handover.
+// pingPong describes a series of handovers in which two assignees sent a case back and forth.
 type pingPong struct {
-	count   int  // the number of returns; 0 if there is no rally
-	first   int  // the index of the holding period that its first handover began
-	sentOut bool // the last handover sent the case out again
+	count   int  // the number of returns; 0 if there is no ping-pong
+	first   int  // the index, among the case's successive assignees, of the one who received the first handover
+	sentOut bool // whether the last handover sent the case out again, instead of returning it
 }
 
+// find adds a finding for each pair of assignees that sent the case back and forth. As such a series grows, its new
+// finding replaces the one for the shorter series. find does nothing unless the case comes from another system's event
+// log.
 func (d pingPongs) find(s *search) {
 	if !s.isObserved() {
 		return
@@ -46,7 +54,8 @@ func (d pingPongs) find(s *search) {
 		endingAt[end] = last
 
 		returner, sender := &periods[end-1], &periods[end]
-		if last.sentOut { // the last handover was not a return, so it is its receiver who has been returning the case
+		// If the last handover was not a return, its receiver is the one who has been returning the case.
+		if last.sentOut {
 			returner, sender = sender, returner
 		}
 		isLeftToUnits := d.level == history.Officers && returner.Unit != sender.Unit
@@ -65,20 +74,27 @@ func (d pingPongs) find(s *search) {
 	s.loops = append(s.loops, s.found[s.first:]...)
 }
 
-// exchange is what has passed between the two holders of a handover, up to and including that handover.
+// exchange summarises how a case has gone back and forth between one pair of assignees, up to and including a
+// particular handover.
+//
+// A chain lists the successive assignees of a case. Each handover is identified by the index of its receiver in that
+// chain.
 type exchange struct {
-	// handovers are the indexes of the periods that began with a handover between the two, in either direction.
+	// handovers lists the handovers between the two assignees, in either direction.
 	handovers []int
-	// returns counts those of them that send the case back ([history.Route.IsReturn]) and reverse the one before.
+	// returns counts the handovers that sent the case back, reversing the previous handover between the two.
 	returns int
-	// first is the index of the period that began with the handover which the first return reversed.
+	// first is the handover that sent the case out before its first return.
 	first int
-	// endsWithReturn says whether the last of the handovers is a return.
+	// endsWithReturn reports whether the last handover is a return.
 	endsWithReturn bool
 }
 
-// exchanges returns the exchange that ends with the handover to each period. That of period 0 is empty. One pass finds
-// them all, because looking back from every handover of a long loop would cost more than a whole work list.
+// exchanges returns a slice parallel to c, the successive assignees of a case. Element i summarises all handovers
+// between the assignees c[i-1] and c[i], up to the handover that began c[i]. Element 0 is empty.
+//
+// All elements are computed in a single scan, because searching backwards from every handover would be too slow for a
+// long loop.
 func (c chain) exchanges() []exchange {
 	var handovers []loop.Handover
 	for i := 1; i < len(c); i++ {
@@ -106,8 +122,11 @@ func (c chain) exchanges() []exchange {
 	return all
 }
 
-// mergePingPongs extends the rally that ends an exchange by the earlier rallies of the same two holders that overlap it.
-// earlier[i] is the rally that ends with the handover to period i.
+// mergePingPongs merges overlapping ping-pongs, so that they are reported as one finding. A ping-pong is a series of
+// back-and-forth handovers between two assignees, and x lists all the handovers between those two.
+//
+// The first argument is the latest ping-pong, and the result extends it backwards. In the second argument, element i is
+// the ping-pong, if any, that ended when the case reached its ith assignee.
 func (x exchange) mergePingPongs(last pingPong, earlier []pingPong) pingPong {
 	whole := last
 	for n := len(x.handovers) - 2; n >= 0 && x.handovers[n] >= whole.first; n-- {
@@ -119,7 +138,9 @@ func (x exchange) mergePingPongs(last pingPong, earlier []pingPong) pingPong {
 	return whole
 }
 
-// evidenceOfPingPong returns the entries of the handovers of an exchange, from the start of the rally that ends it.
+// evidenceOfPingPong returns the sequence numbers of the entries that a finding should cite for r, a series of
+// back-and-forth handovers. The exchange x lists all the handovers between the same two assignees. The result has one
+// entry for each of those handovers, from the start of r onwards.
 func (c chain) evidenceOfPingPong(r pingPong, x exchange) []int64 {
 	start, _ := slices.BinarySearch(x.handovers, r.first)
 	handovers := x.handovers[start:]
@@ -131,15 +152,21 @@ func (c chain) evidenceOfPingPong(r pingPong, x exchange) []int64 {
 	return seqs
 }
 
-// pingPongAt returns the rally that the last handover of a chain proves. x is the exchange that ends with that handover.
+// pingPongAt checks whether the case has now gone back and forth between two assignees often enough to report. It
+// returns that series of handovers, or the zero pingPong if neither of the detector's thresholds is reached.
+//
+// The first argument lists the case's successive assignees so far. The second summarises the handovers between the last
+// two of them.
 func (d pingPongs) pingPongAt(periods chain, x exchange) pingPong {
-	// The condition "returns". Every second handover of a rally is a return.
+	// The first threshold, d.returns, counts consecutive returns without progress. Every second handover of such a
+	// series is a return.
 	length := max(periods.pingPongLength(false), periods.pingPongLength(true))
 	if length > 2*d.returns {
 		return pingPong{count: length / 2, first: len(periods) - length, sentOut: length%2 == 1}
 	}
 
-	// The condition "worked". Between units, only a case that goes straight back is returned.
+	// The second threshold, d.worked, counts all returns, even with work in between. For units, use the count that the
+	// history has recorded, in which a handover is a return only if the case goes straight back.
 	count := x.returns
 	if d.level == history.Units {
 		count = periods[len(periods)-1].Return
@@ -150,8 +177,12 @@ func (d pingPongs) pingPongAt(periods chain, x exchange) pingPong {
 	return pingPong{count: count, first: x.first}
 }
 
-// pingPongLength counts the consecutive handovers between the last two holders, back from the end, with no progress since
-// the first return. endsWithReturn says whether to take the last handover as a return; a forward may be either.
+// pingPongLength counts the consecutive back-and-forth handovers at the end of c, the successive assignees of a case.
+// It counts backwards, and stops at a third assignee, or at a return after which the case made progress.
+//
+// The handovers alternate between sending the case out and returning it, and a series must begin by sending it out. A
+// forward can be either, so endsWithReturn says how to treat the last handover. For A-B-A-B, false gives 3 (out, back,
+// out), and true gives 2 (out, back, for B-A-B).
 func (c chain) pingPongLength(endsWithReturn bool) int {
 	end := len(c) - 1
 	length := 0
@@ -169,7 +200,7 @@ func (c chain) pingPongLength(endsWithReturn bool) int {
 		isReturn = !isReturn
 	}
 
-	// A rally begins with sending the case out, so drop the earliest handover if it was taken as a return.
+	// A ping-pong begins by sending the case out, so drop the earliest handover if it was taken as a return.
 	if !isReturn && length > 0 {
 		length--
 	}

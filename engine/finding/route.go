@@ -9,12 +9,13 @@ import (
 	"github.com/motcua/motcua/engine/loop"
 )
 
-// IsRoute reports whether the finding lists passes but names nobody. Such a finding describes a loop or a long route.
-// It is only a note: it asks for no answer, and never counts as buck-passing.
+// IsRoute reports whether f only describes the route of a case that went round a loop or through many units, without
+// naming anybody. Such a finding is just a note: it asks for no answer, and never counts as buck-passing.
 func (f *Finding) IsRoute() bool { return len(f.Passes) > 0 && len(f.Parties) == 0 }
 
-// Title returns the name under which the finding is shown, given the indicator that found it. A route has a neutral
-// title of its own. Any other finding has the indicator's title.
+// Title returns the finding's heading for display. foundBy must be the indicator that produced f. The heading is the
+// indicator's title, except that a finding that names nobody (see [Finding.IsRoute]) gets the neutral title "Loop" or
+// "Long route".
 func (f *Finding) Title(foundBy *Indicator) i18n.Text {
 	switch {
 	case !f.IsRoute():
@@ -25,7 +26,8 @@ func (f *Finding) Title(foundBy *Indicator) i18n.Text {
 	return i18n.T("finding::Long route")
 }
 
-// Severity returns how serious the finding is, given the indicator that found it. A route is always a [Note].
+// Severity returns how serious the finding is. foundBy must be the indicator that produced f. The result is the
+// indicator's severity, except that a finding that names nobody (see [Finding.IsRoute]) is always a [Note].
 func (f *Finding) Severity(foundBy *Indicator) Severity {
 	if f.IsRoute() {
 		return Note
@@ -33,9 +35,11 @@ func (f *Finding) Severity(foundBy *Indicator) Severity {
 	return foundBy.Severity
 }
 
-// UnitsToDecideBetween returns the units, other than its parties, that a head must oversee in order to act on the
-// finding. For a passer these are the senders and receivers of the forwards, and for a route its DisputingUnits. The
-// result may have duplicates.
+// UnitsToDecideBetween returns the units that disagree about which of them should handle the case. A supervisor may act
+// on the finding only if they oversee all these units, as well as the finding's parties.
+//
+// If f blames a party for buck-passing, the units are the senders and receivers of the forwards that f lists. If f
+// blames nobody, they are f.DisputingUnits. The result may have duplicates.
 func (f *Finding) UnitsToDecideBetween() (units []string) {
 	if f.IsRoute() {
 		return slices.Clone(f.DisputingUnits)
@@ -48,8 +52,12 @@ func (f *Finding) UnitsToDecideBetween() (units []string) {
 	return units
 }
 
-// disputingUnits returns [Finding.DisputingUnits] for the passes of a loop. A dispute is over once the case changes
-// state. A dispute between units is also over once a head over all of them forwards or assigns the case.
+// disputingUnits returns the units that still disagree about which of them should handle the case. The argument lists
+// the actions by which the case was passed back and forth. The result is sorted. In a dispute between districts, ""
+// stands for this whole district; see [Finding.DisputingUnits].
+//
+// A dispute is over once the case changes state. A dispute between units is also over once a head over all of them
+// forwards or assigns the case.
 func (s *search) disputingUnits(route []loop.Evidence) []string {
 	if s.Case.Ended() {
 		return nil
@@ -66,7 +74,7 @@ func (s *search) disputingUnits(route []loop.Evidence) []string {
 		case p.Kind == loop.Forward:
 			units = append(units, p.By.Unit, p.To[0].Unit)
 			lastForward = p.seq
-		default: // the passes of earlier cases have the sequence number of the opening
+		default: // a pass in an earlier case, whose seq is that of this case's opening
 			isBetweenDistricts = true
 		}
 	}
@@ -91,8 +99,9 @@ func (s *search) lastChangeOfState() int64 {
 	return openingSeq
 }
 
-// hasCommonHeadDecided reports whether a head who oversees all the units has forwarded or assigned the case, with entry
-// from or a later one.
+// hasCommonHeadDecided reports whether a dispute between the given units, about which of them should handle the case,
+// has been settled. It is settled once a head who oversees all of them forwards or assigns the case. The second
+// argument is the sequence number of the first entry to consider.
 func (s *search) hasCommonHeadDecided(units []string, from int64) bool {
 	for _, e := range s.Entries[from-1:] {
 		if e.Kind != journal.Forwarded && e.Kind != journal.Assigned {

@@ -12,10 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// caseDetector finds one pattern in a single history.
+// caseDetector looks for one suspicious pattern, such as a long idle period, in the history of a single case. Its find
+// method adds a [Finding] to the search for each match.
 type caseDetector interface{ find(*search) }
 
-// search runs the case detectors of a framework over one history, one after the other.
+// search holds the state for examining one case's history for suspicious patterns. The indicator set lists the rules to
+// apply. Each rule's [caseDetector] runs in turn, and appends its results to the found field. The indicator field is
+// the rule that is currently being applied.
 type search struct {
 	*history.History
 	indicatorSet *IndicatorSet
@@ -25,23 +28,25 @@ type search struct {
 	first int // the index in found where the current indicator's findings begin
 
 	delays []delayEpisode
-	// loops are the findings of a case that went back and forth. The detectors of delay run later, and ask for them.
+	// loops holds the findings that the case was passed back and forth. The delay detectors run later, and consult
+	// these findings to avoid reporting the same delay again.
 	loops []Finding
-	times *attribution.Breakdown // see account
+	times *attribution.Breakdown // cached by breakdown
 
-	allPasses []journalPass // see passes
+	allPasses []journalPass // cached by passes
 	hasPasses bool
 
-	// next is the earliest instant after Until at which a detector could report something else. It is
-	// collected only if wantsNext is set.
+	// next is the earliest time after Until at which the findings could change without a new entry. It is complete only
+	// if wantsNext is set.
 	next      time.Time
 	wantsNext bool
 }
 
-// isObserved reports whether the history comes from the log of another system, and not from a journal.
+// isObserved reports whether the case was read from another system's event log (see [Trace]), and so has no procedure.
 func (s *search) isObserved() bool { return s.Machine == nil }
 
-// breakdown returns the account of the case, which it makes at first use. Most cases need none.
+// breakdown returns the case's time breakdown, which shows who used how much time. It is computed on first use, because
+// most cases never need it.
 func (s *search) breakdown() *attribution.Breakdown {
 	if s.times == nil {
 		s.times = attribution.Of(s.History)
@@ -49,8 +54,12 @@ func (s *search) breakdown() *attribution.Breakdown {
 	return s.times
 }
 
-// awaitNewSpan has the case judged again in the next second, if a span may have begun in this one. A span shows in the
-// account only once it has a whole second. It can then add to the evidence, or end a vacancy or an idle period.
+// awaitNewSpan schedules the case to be examined again at the next whole second, if something has just happened that
+// may change who is responsible for it. That may be a new entry, a staff change, or the start or end of an officer's
+// leave. awaitNewSpan lowers s.next, the time of the next check.
+//
+// The case's time breakdown counts whole seconds. It therefore shows such a change only from the next second, and the
+// findings may be different then.
 func (s *search) awaitNewSpan() {
 	second := s.Until.Truncate(time.Second)
 	isInThisSecond := func(at time.Time) bool { return !at.Before(second) && !at.After(s.Until) }
@@ -67,7 +76,8 @@ func (s *search) awaitNewSpan() {
 	}
 }
 
-// leaveChangesAt reports whether anybody's leave begins or ends at an instant. It may be that of a substitute.
+// leaveChangesAt reports whether any officer's leave begins or ends exactly at the given time. It checks the whole
+// district's staff, because the leave of a substitute can affect the case too.
 func (s *search) leaveChangesAt(at time.Time) bool {
 	staff := s.ConfigLog.Organisation().At(s.Until)
 	return slices.ContainsFunc(staff.People(), func(officer string) bool {
@@ -75,14 +85,17 @@ func (s *search) leaveChangesAt(at time.Time) bool {
 	})
 }
 
-// lacksVoidedCase reports whether the case replaces one whose journal is not at hand. The account then knows neither
-// how much of each step's time had been used, nor how much had been allowed.
+// lacksVoidedCase reports whether the case replaces a voided (cancelled) case whose journal is not available. Without
+// that journal, the time used and the time allowed in each step are unknown, so detectors that depend on them must not
+// blame anybody.
 func (s *search) lacksVoidedCase() bool {
 	return !s.Case.Predecessor.ReceivedAt.IsZero() && s.Relatives[s.Case.Follows].History == nil
 }
 
-// hasCome reports whether an instant is not after the end of a span. If it is after it and the span lasts, time alone
-// will bring it, so it is noted in s.next. A detector must ask this of every instant that it waits for.
+// hasCome reports whether the given time is reached by the end of the period. If it is not, and the period is still
+// ongoing, hasCome lowers s.next so that the case is examined again at that time.
+//
+// Detectors must use hasCome for every future time that could change their findings.
 func (s *search) hasCome(at time.Time, period *span) bool {
 	if !at.After(period.end) {
 		return true
@@ -94,8 +107,8 @@ func (s *search) hasCome(at time.Time, period *span) bool {
 	return false
 }
 
-// report adds a finding that is proven by e, and cites e. To defaults to the instant at
-// which e took effect.
+// report adds finding f, which became true when entry e was recorded, and includes e in its evidence. If f.To is zero,
+// it defaults to the time at which e took effect.
 func (s *search) report(e *history.Entry, f Finding) {
 	f.Evidence = append(f.Evidence, e.Seq)
 	if f.To.IsZero() {
@@ -104,15 +117,18 @@ func (s *search) report(e *history.Entry, f Finding) {
 	s.add(e.At, f)
 }
 
-// reportOngoing is like report, but replaces the earlier findings that f continues.
+// reportOngoing adds finding f, which became true at entry e, for a pattern that can keep growing, such as a case
+// passed back and forth. Unlike [search.report], it removes the earlier findings that f extends.
 func (s *search) reportOngoing(e *history.Entry, f Finding) {
 	f.Evidence = append(f.Evidence, e.Seq)
 	s.supersede(&f)
 	s.report(e, f)
 }
 
-// supersede removes the current indicator's findings that f continues: those all of whose entries it cites too.
-// f takes their Since if that is earlier, or if it has none.
+// supersede removes the earlier versions of f from s.found, so that a pattern that keeps growing is reported only once.
+// An earlier version is a finding of the current indicator (detection rule) whose Evidence is a subset of f.Evidence.
+//
+// It sorts f.Evidence, and sets f.Since to the earliest non-zero Since among f and the removed findings.
 func (s *search) supersede(f *Finding) {
 	slices.Sort(f.Evidence)
 	isUncited := func(seq int64) bool {
@@ -134,8 +150,11 @@ func (s *search) supersede(f *Finding) {
 	s.found = kept
 }
 
-// add adds a finding that became true at an instant and fills in its indicator. Since defaults to that instant, but an
-// ongoing finding brings its own. Lost defaults to the working time from From to To.
+// add appends finding f to s.found, given the time at which it became true. It fills in the details of the current
+// indicator (detection rule) and sorts f.Evidence, which must not be empty.
+//
+// If f.Since is zero, it defaults to the given time. If f.Lost is zero, it defaults to the working time from f.From to
+// f.To.
 func (s *search) add(at time.Time, f Finding) {
 	f.Indicator = s.indicator.ID
 	f.Family = FamilyOf(s.indicator.Detector)
@@ -158,14 +177,14 @@ func (s *search) add(at time.Time, f Finding) {
 	s.found = append(s.found, f)
 }
 
-// isWorkOwed reports whether an office owes work on a case: it is open, not suspended
-// and not waiting.
+// isWorkOwed reports whether an office should be working on c: the case is open, not suspended, and not waiting for
+// anybody else.
 func isWorkOwed(c *casefile.Case) bool {
 	return c.Started() && !c.Ended() && !c.Suspended() && c.Awaited() == ""
 }
 
-// isWithin reports whether the time between two instants is shorter than a limit.
-// A caller that looks for haste passes the calendar of the day, so that a day closed later cannot prove it.
+// isWithin reports whether the interval [from, to) is shorter than the given time limit. It returns false if the
+// calendar cannot compute when the limit ends.
 func isWithin(cal *calendar.Calendar, limit calendar.Limit, from, to time.Time) bool {
 	if to.Sub(from) < minDuration(limit) {
 		return true
@@ -178,10 +197,13 @@ func isWithin(cal *calendar.Calendar, limit calendar.Limit, from, to time.Time) 
 	return to.Before(due)
 }
 
-// expiry returns when a limit that starts at from expires, one Tick after its due. It is
-// zero if that is after the end of a span, or if the calendar cannot tell.
+// expiry returns when a time limit expires, given its start time and the pauses during which it does not run. That is
+// one [calendar.Tick] after its due date.
+//
+// It returns the zero time if the limit does not expire by the end of the given period, or if the calendar cannot
+// compute the due date.
 func (s *search) expiry(limit calendar.Limit, from time.Time, period *span, pauses []calendar.Pause) time.Time {
-	// This spares most entries the calendar lookup. If the span lasts, s.next may need the instant all the same.
+	// Skip the calendar lookup if the period is clearly too short, unless the expiry is needed for s.next.
 	isTooShort := period.end.Sub(from) < minDuration(limit)
 	isNeededForNext := period.to == nil && s.wantsNext
 	if isTooShort && !isNeededForNext {
@@ -200,7 +222,8 @@ func (s *search) expiry(limit calendar.Limit, from time.Time, period *span, paus
 	return expires
 }
 
-// minDuration returns a lower bound on the elapsed time that a limit takes.
+// minDuration returns a lower bound on the elapsed time that l takes in any calendar, as a cheap check before computing
+// a due date. For example, 3 working days take at least 48 hours.
 func minDuration(l calendar.Limit) time.Duration {
 	switch l.Unit {
 	case calendar.WorkingMinute, calendar.Minute:
@@ -211,7 +234,7 @@ func minDuration(l calendar.Limit) time.Duration {
 	return 0
 }
 
-// runningTime returns the working time in [from, to) outside the pauses.
+// runningTime returns the working time in [from, to), excluding pauses. The pauses must not overlap.
 func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
 	sum := cal.Between(from, to)
 	for _, p := range pauses {
@@ -223,8 +246,9 @@ func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.P
 	return sum
 }
 
-// isNearlyOut reports whether a running timer has at most percent of its time left at an
-// instant. cal must be the calendar that gave its due.
+// isNearlyOut reports whether a timer has at most the given percentage of its working time left at the given moment. It
+// returns false if the timer is stopped, is paused or has no due date. The calendar must be the one that was used to
+// compute timer.Due.
 func isNearlyOut(cal *calendar.Calendar, timer *sla.Timer, at time.Time, percent int) bool {
 	if !timer.Active || timer.Paused() || timer.Due.IsZero() {
 		return false
@@ -235,8 +259,8 @@ func isNearlyOut(cal *calendar.Calendar, timer *sla.Timer, at time.Time, percent
 	return isSpent(left, all, percent)
 }
 
-// isSpent reports whether left is at most percent of all. It is false if there was no
-// time at all, as on days that were declared closed later.
+// isSpent reports whether left is at most the given percentage of all. It returns false if all is zero, which can
+// happen when working days are later declared holidays.
 func isSpent(left, all time.Duration, percent int) bool {
 	return all > 0 && left*100 <= all*time.Duration(percent)
 }
@@ -248,7 +272,8 @@ func joinPauses(a, b []calendar.Pause) []calendar.Pause {
 	return calendar.MergePauses(slices.Concat(a, b))
 }
 
-// atMost returns how often the procedure allows an entry's move, or 0 for no bound.
+// atMost returns how many times the procedure allows e's transition to be taken. It returns 0 if there is no limit, or
+// if e is not a transition.
 func atMost(e *history.Entry) int {
 	if e.Transition == nil {
 		return 0
@@ -256,10 +281,11 @@ func atMost(e *history.Entry) int {
 	return e.Transition.AtMost
 }
 
-// chain is the sequence of a case's holders at one level.
+// chain lists, in order, the periods for which each unit held a case, or the periods for which each officer held it.
 type chain []history.HoldingPeriod
 
-// party returns the holder of a holding period at a level as a party.
+// party returns whoever held the case during period, as a participant in a finding. level says whether period.Assignee
+// is an officer or a unit.
 func party(level history.Level, part Part, period *history.HoldingPeriod) Party {
 	if level == history.Officers {
 		return Party{Part: part, Unit: period.Unit, Officer: period.Assignee}

@@ -5,17 +5,18 @@ import "github.com/motcua/motcua/engine/internal/indicator"
 // Severity says how serious a finding is. It is a string: "serious", "warning" or "note".
 type Severity = indicator.Severity
 
-// The severities, the gravest first.
+// Severity levels, the most serious first.
 const (
 	Serious = indicator.Serious
 	Warning = indicator.Warning
 	Note    = indicator.Note // worth knowing, but nobody's fault by itself
 )
 
-// Measured says how well journals can reveal a kind of conduct that an authority has named.
+// Measured says how much of a kind of misconduct, as defined by an authority, can be detected from journals: all of it,
+// some of it, or none.
 type Measured = indicator.Measured
 
-// The values of Measured.
+// The values of [Measured]. They say whether case journals can reveal all, some or none of a kind of misconduct.
 const (
 	Fully  = indicator.Fully
 	Partly = indicator.Partly

@@ -10,39 +10,46 @@ import (
 	"github.com/motcua/motcua/engine/internal/attribution"
 )
 
-// UnitWork is what one unit did in a period.
+// UnitWork totals one unit's work and delays in a reporting period.
 type UnitWork struct {
-	// District is the unit's district at the time. After a merger it differs from the log's.
+	// District is the district that the unit belonged to at the time. After a merger, it can differ from the district
+	// that stores the case.
 	District, Unit string
-	// Steps counts the steps to which the unit was party. Over adds up its fractions of their excess, in millionths.
+	// Steps counts the steps of cases in which the unit spent time. Over counts how many of those steps exceeded their
+	// time budget, in millionths of a step. The unit counts only its own part of each: causing half of one step's
+	// overrun adds 500,000.
 	Steps, Over int64
-	// Overrun is all the time that is charged to the unit and its officers.
+	// Overrun is the total time over budget that is charged to the unit and its officers.
 	Overrun time.Duration
-	// Items counts the documents that the unit requested in free text, which the procedure does not list.
+	// Items counts the documents that the unit requested from applicants although the procedure does not list them.
 	Items int
 }
 
-// AgencyWait is the time for which cases waited for one outside body. The desk that recorded the answers is not
-// charged with it.
+// AgencyWait totals the time that cases spent waiting for one outside body, such as a tax office that does not use this
+// system. This time is not charged to the unit that recorded the body's answers.
 type AgencyWait struct {
 	Title i18n.Text
-	// Asked counts the waits, and Late those in which the body is charged with an excess.
+	// Asked counts the waits. Late counts the waits in which the body is charged for exceeding the time allowed.
 	Asked, Late int
-	// Waited is the working time of those waits that no ruling has taken from the body.
+	// Waited is the total working time of the waits, excluding time that a unit head has excused or charged to a unit.
 	Waited time.Duration
 }
 
-// addBreakdownOf adds the account of a case, if the day on which it counts is one of the period's.
+// addBreakdownOf adds a case's delays and waits to s.Units, s.Agencies and the on-time rate. It takes them from the
+// case's time breakdown, which shows who used how much time.
+//
+// Each case is reported on one day, and addBreakdownOf does nothing unless that day is in the period. The day is the
+// first due date that the case missed, or else the day on which the case was resolved.
 func (s *Sum) addBreakdownOf(c countedCase) {
 	a := attribution.Of(c.History)
 	day := a.CountsOn()
 	isBeforePeriod := !s.From.IsZero() && day < c.Calendar.DateOf(s.From) // a zero From sets no lower bound
-	// The day is 0 for a case that is neither late nor settled, and so counts in no period yet.
+	// day is 0 for a case that is neither late nor resolved, and so belongs to no period yet.
 	if day == 0 || isBeforePeriod || day > c.Calendar.DateOf(s.To) {
 		return
 	}
 
-	// The figures of the whole case, of a step, and of parties such as an outside body name no unit.
+	// Skip the figures that name no unit: those of the whole case, of a step, or of an outside body.
 	for _, figure := range a.Figures() {
 		if party := figure.Party; party.Unit != "" {
 			work := s.unit(unitKey{party.District, party.Unit})
@@ -51,8 +58,8 @@ func (s *Sum) addBreakdownOf(c countedCase) {
 			work.Overrun += figure.Overrun
 		}
 	}
-	// A survey of one unit also gets the cases that the unit had not held by the end of the period, because it may be
-	// charged in them all the same. Their waits are not counted.
+	// A report on one unit also sees cases that the unit had not held by the end of the period, because the unit may
+	// still be charged in them. Count nothing else for those cases.
 	if !c.isSelected {
 		return
 	}
@@ -62,7 +69,8 @@ func (s *Sum) addBreakdownOf(c countedCase) {
 		s.procedureTally(c.History).Filed.addToRate(a.IsLate())
 	}
 
-	// A wait for an outside body stays one whatever a ruling says about its time.
+	// Each row totals one step or wait. Unruled is the cause of its time before any head excused that time. Test
+	// Unruled, because a wait for an outside body is counted even if it was excused.
 	for _, row := range a.ReportedRows() {
 		if first := row.Spans[0]; first.Unruled.Reason == attribution.Outside {
 			s.addWait(first.Unruled.Party, row)
@@ -70,7 +78,8 @@ func (s *Sum) addBreakdownOf(c countedCase) {
 	}
 }
 
-// addWait adds the row of a wait for an outside body.
+// addWait adds to s.Agencies one occasion on which a case waited for an outside body, such as a tax office. The row is
+// the part of the case's time breakdown that covers the wait.
 func (s *Sum) addWait(body attribution.Party, row *attribution.Row) {
 	wait := s.agency(body.Agency)
 	wait.Asked++
@@ -88,7 +97,8 @@ func (s *Sum) addWait(body attribution.Party, row *attribution.Row) {
 // unitKey identifies a unit across districts.
 type unitKey struct{ district, unit string }
 
-// unit returns the record of a unit, adding it if needed. The pointer is valid until the next call.
+// unit returns the element of s.Units for key, inserting it if necessary. The pointer is valid only until the next
+// call.
 func (s *Sum) unit(key unitKey) *UnitWork {
 	i, known := slices.BinarySearchFunc(s.Units, key, func(work UnitWork, key unitKey) int {
 		return cmp.Or(strings.Compare(work.Unit, key.unit), strings.Compare(work.District, key.district))
@@ -99,7 +109,8 @@ func (s *Sum) unit(key unitKey) *UnitWork {
 	return &s.Units[i]
 }
 
-// agency returns the record of an outside body, adding it if needed. The pointer is valid until the next call.
+// agency returns the element of s.Agencies for the outside body with the given title, inserting it if necessary. The
+// pointer is valid only until the next call.
 func (s *Sum) agency(title i18n.Text) *AgencyWait {
 	i, known := slices.BinarySearchFunc(s.Agencies, title, func(a AgencyWait, title i18n.Text) int {
 		return strings.Compare(a.Title.VI, title.VI)

@@ -8,36 +8,41 @@ import (
 	"github.com/motcua/motcua/engine/internal/attribution"
 )
 
-// Owner is a unit, an officer, or an officer in a unit.
+// Owner selects whose time a [Breakdown] reports: a unit, an officer, or an officer within one unit. An empty field
+// matches any value.
 type Owner struct{ Unit, Officer string }
 
-// matches reports whether the owner is a unit, or an officer in it. officer may be "".
+// matches reports whether o selects the given unit and officer. officer is "" for the unit itself.
 func (o Owner) matches(unit, officer string) bool {
 	return (o.Unit == "" || o.Unit == unit) && (o.Officer == "" || o.Officer == officer)
 }
 
-// Breakdown splits a case's working time in the period into the owner's and that of others. The three parts add up to the
-// time of the case in the period, from its receipt to its result.
+// Breakdown shows how much of one case's working time was spent by a particular unit or officer, called the [Owner]. It
+// covers the time from receiving the application to the result, as far as that lies within the reporting period.
+// Worked, Watched and Others add up to that time.
 type Breakdown struct {
-	// Worked is the time of which the owner is the party. For a unit it includes that of its officers.
+	// Worked is the time attributed to the owner. For a unit, it includes the time of the unit's officers.
 	Worked time.Duration
-	// Watched is the time for which the owner had the case, but which is no unit's: a wait, or time that was excused.
+	// Watched is the time for which the owner had the case but no unit was responsible, such as a wait for the
+	// applicant or an excused delay.
 	Watched time.Duration
-	// Others is all the rest.
+	// Others is the remaining time.
 	Others time.Duration
 
-	District  string // the district whose log has the case
+	District  string // the district that stores the case
 	Case      string
 	Procedure string
 	Open      bool
-	Overdue   bool // a time limit of the whole case ran out, whoever held the case then
-	// Responsible reports that the owner has a share in the lateness that is large enough for overdue to name it.
+	Overdue   bool // the case as a whole missed a due date, whoever held it then
+	// Responsible reports whether the owner caused enough of the delay to be named by the "overdue" detector.
 	Responsible bool
 }
 
-// addBreakdown adds the owner's account of a case, if they had it or were party to its time in the period.
+// addBreakdown computes how much of a case's time in the reporting period was spent by s.Owner, a unit or an officer.
+// It appends the result to s.Breakdowns. It does nothing if no owner is set, or if the owner was not involved in the
+// case during the period.
 func (s *Survey) addBreakdown(h *History) {
-	if s.Owner == (Owner{}) { // the caller has asked for no accounts
+	if s.Owner == (Owner{}) {
 		return
 	}
 
@@ -58,10 +63,11 @@ func (s *Survey) addBreakdown(h *History) {
 			continue
 		}
 
-		// The history ends with the period, so only the start of a span can lie outside it.
+		// The history ends with the period, so only the start of a span needs clipping.
 		inPeriod := h.Calendar.Between(calendar.Later(span.From, s.From), span.To)
-		// The holder on record does not show all of the owner's time: a unit's only officer in a role needs no claim, and a
-		// vacancy is the time of the unit above. The unruled party shows that time even if a ruling has excused it.
+		// The recorded assignee does not show all of the owner's time: a unit's only officer in a role holds a case
+		// without claiming it, and a vacancy is attributed to the unit above. Unruled.Party shows that time even if a
+		// head has excused it.
 		isWithOwner := s.Owner.matches(span.Assignee.Unit, span.Assignee.Officer) || isOwner(span.Unruled.Party)
 		isUnitsTime := span.Party.WithoutOfficer().Kind == attribution.UnitParty
 		switch {

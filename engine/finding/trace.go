@@ -9,27 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Trace is a case of another system, as the events of its log show it.
+// Trace is the history of one case in another workflow system, built from that system's event log so that the same
+// detectors can examine it. Add the events with [Trace.Observe], and then call [Trace.Findings].
 type Trace struct {
 	system  ForeignSystem
 	history *history.History
 }
 
-// NewTrace returns a trace without events.
+// NewTrace returns an empty trace for one case of the given system.
 func NewTrace(system ForeignSystem) *Trace {
 	return &Trace{system, history.New(system, nil)}
 }
 
-// Observe adds an event, after which the case is in a state and held by a unit. Either may be
-// empty. An event that is earlier than its predecessor gets the predecessor's time. Errors come
-// from casefile.Apply, and leave the trace unusable.
+// Observe appends an event to the trace. The event says that, from the given time, the case is in the given state and
+// is held by the given unit. Either name may be empty. If the time is before that of the previous event, the previous
+// event's time is used instead.
+//
+// Observe returns any error from applying the event to the case; see casefile.Apply. After an error, the trace must not
+// be used.
 func (t *Trace) Observe(at time.Time, state, unit string) error {
 	at = calendar.Later(at, t.history.Case.At)
 	return t.history.Observe(history.Observation{At: at, State: state, Assignee: journal.Assignee{Unit: unit}})
 }
 
-// Findings returns the findings as of the last event. They cite events by number, from 1, and
-// those events alone show them.
+// Findings returns the suspicious patterns in the trace, as of its last event. Each finding's Evidence lists events by
+// number, counted from 1, and those events are sufficient to show the pattern.
 func (t *Trace) Findings() []Finding {
 	t.history.Until = t.history.Case.At
 	found := Find(t.system, t.history)
@@ -44,9 +48,12 @@ func (t *Trace) Findings() []Finding {
 	return found
 }
 
-// withSenders completes the evidence of handovers. An entry of a journal shows a whole handover,
-// but an event shows only who has the case. It takes the event with which the sender got the case
-// to show a handover, and the one before that to show a return.
+// withSenders completes the evidence for a finding about handovers between units. It takes the numbers of the handover
+// events, adds the earlier events that show who sent the case, and returns them all sorted.
+//
+// An event in another system's log shows only who has the case, not who sent it. So withSenders adds the event at which
+// the sender received the case. If the handover sent the case back, it also adds the event at which the previous holder
+// received it.
 func (t *Trace) withSenders(handovers []int64) []int64 {
 	evidence := slices.Clone(handovers)
 	for _, seq := range handovers {
@@ -62,7 +69,8 @@ func (t *Trace) withSenders(handovers []int64) []int64 {
 	return slices.Compact(evidence)
 }
 
-// previousArrival returns the event with which the holder before e got the case, or else the first.
+// previousArrival returns the last event before e at which the case changed hands, or the first event of the trace if
+// there is none.
 func (t *Trace) previousArrival(e *history.Entry) *history.Entry {
 	entries := t.history.Entries
 	i := max(0, e.Seq-2) // the index of the event before e

@@ -1,32 +1,33 @@
 package journal
 
-// Actors that are not officers. No officer can act under one of these ids.
+// Values of [Entry.Actor] for actors that are not officers. No officer can act under one of these ids.
 const (
-	// Engine is the actor of timers and automatic moves.
+	// Engine is the actor of the entries that the engine writes by itself, such as expiries and automatic transitions.
 	Engine = ""
-	// Applicant is the applicant of the case or their representative.
+	// Applicant is the applicant of the case, or the applicant's representative.
 	Applicant = "applicant"
-	// Parent is the parent case.
+	// Parent is the parent case, in the journal of a child case.
 	Parent = "parent"
-	// Program is the program that does the task of the case's state.
+	// Program is a program that does the current step in place of a person.
 	Program = "program"
 )
 
-// IsPerson reports whether an actor sends commands: an officer, the applicant or a program.
+// IsPerson reports whether actor is somebody outside the engine who sends commands: an officer, the applicant or,
+// despite the name, a program.
 func IsPerson(actor string) bool { return actor != Engine && actor != Parent }
 
-// IsOfficer reports whether an actor is a member of staff.
+// IsOfficer reports whether actor, a value of [Entry.Actor], is the id of an officer.
 func IsOfficer(actor string) bool { return IsPerson(actor) && actor != Applicant && actor != Program }
 
-// Channel tells how a command arrived and how its sender was authenticated. It is empty
-// for the engine's own commands and for those of a program that embeds the engine.
+// Channel says how a command arrived and how its sender was authenticated. It is empty for the engine's own commands,
+// and for the commands of a program that embeds the engine.
 type Channel string
 
-// The channels.
+// The values of Channel.
 const (
-	ChannelSignIn      Channel = "sign-in"      // a person, at a page of the server
-	ChannelToken       Channel = "token"        // a program, on behalf of a person
-	ChannelService     Channel = "service"      // a program that says for whom it acts
-	ChannelReceipt     Channel = "receipt"      // whoever has the code on the applicant's slip
-	ChannelCommandLine Channel = "command line" // anybody who can open the database
+	ChannelSignIn      Channel = "sign-in"      // a person who has signed in to the server's web pages
+	ChannelToken       Channel = "token"        // a program that uses a person's token
+	ChannelService     Channel = "service"      // a program that names the person for whom it acts
+	ChannelReceipt     Channel = "receipt"      // somebody who has the code printed on the applicant's receipt
+	ChannelCommandLine Channel = "command line" // somebody at the command line, who needs only access to the database
 )

@@ -7,33 +7,34 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Assignee is who holds a case: a unit in a role and, once the case is claimed, assigned or returned, one of its
-// officers. Division and Level are the unit's at the time of the entry. An ended case has the zero Holder.
+// Assignee says who must act next on a case: a unit in one of the procedure's roles, and possibly one officer of that
+// unit. A case that has ended has the zero Assignee.
 type Assignee struct {
 	// Unit is the id of the unit that has the case.
 	Unit string
-	// Division is the group of units to which that unit belongs.
+	// Division is the group of units to which Unit belonged at the time of the entry.
 	Division string
-	// Level is the level of that unit, as the register gives it.
+	// Level is the level that the district's configuration gave Unit at the time of the entry.
 	Level string
-	// Role is the role in which the unit has the case.
+	// Role is the procedure's role in which Unit has the case.
 	Role string
-	// Officer is the id of the officer who has the case, or "" while the unit as a whole has it.
+	// Officer is the id of the officer who has the case, or "" while the case is in the unit's queue.
 	Officer string
-	// Returned reports that the case came back to Officer because they held it last. Nobody chose that, so their
-	// colleagues in the role may still claim, move or forward it.
+	// Returned reports that the case came back to Officer because they had it last. Nobody chose Officer, so colleagues
+	// with the same role may still claim the case, forward it or make its transitions.
 	Returned bool
-	// AutoAssigned reports that the unit's rule of assignment gave the case to Officer. Their colleagues may take it
-	// over as if it had returned.
+	// AutoAssigned reports that the unit's automatic assignment gave the case to Officer. As with Returned, colleagues
+	// may take the case over.
 	AutoAssigned bool
-	// Office is the other office that has to do the current step, or zero. The unit then only follows up.
+	// Office is set if another office has to do the current step. Unit is then responsible only for following up.
 	Office Office
 }
 
-// IsZero reports whether nobody holds the case.
+// IsZero reports whether the case has no assignee.
 func (h Assignee) IsZero() bool { return h == Assignee{} }
 
-// Party returns the id of whoever has to do the current step: the [Office.ID] of another office, or else the unit.
+// Party returns the id of whoever has to do the current step. That is the [Office.ID] of h.Office if the step is done
+// at another office, and otherwise h.Unit.
 func (h Assignee) Party() string {
 	if h.Office.IsZero() {
 		return h.Unit
@@ -41,14 +42,15 @@ func (h Assignee) Party() string {
 	return h.Office.ID()
 }
 
-// IsLocked reports whether an officer has claimed the case or a head has assigned it to them, so that their colleagues
-// cannot work on it.
+// IsLocked reports whether the case is reserved for h.Officer, so that colleagues cannot work on it. A case is locked
+// when an officer claims it, or when a person assigns it to an officer.
 func (h Assignee) IsLocked() bool { return h.Officer != "" && !h.MayBeTakenOver() }
 
-// MayBeTakenOver reports whether an officer has the case although no person chose that, so that it is not locked.
+// MayBeTakenOver reports whether h.Officer got the case automatically, so that a colleague may take it over.
 func (h Assignee) MayBeTakenOver() bool { return h.Returned || h.AutoAssigned }
 
-// WithOfficer returns h locked to an officer, or held by its unit if officer is "".
+// WithOfficer returns a copy of h in which the case is reserved for officer; see [Assignee.IsLocked]. If officer is "",
+// the case is in the unit's queue instead.
 func (h Assignee) WithOfficer(officer string) Assignee {
 	h.Officer = officer
 	h.Returned = false
@@ -56,17 +58,20 @@ func (h Assignee) WithOfficer(officer string) Assignee {
 	return h
 }
 
-// Office is another office at which a case is for the steps of one state. The zero value is none.
+// Office identifies another office, such as a tax office, that does the work of a state while the case waits. The zero
+// value means that no other office is involved.
 type Office struct {
-	// Name is the role or the field that the state names under at. For a state that only waits for an agency, it is
-	// the name of the state.
+	// Name identifies the office in the procedure. A state names its office under the key "at", as a role or as a field
+	// that holds a district, and Name is that role or field. If the state only waits for an agency, without sending it
+	// a request, Name is the name of the state.
 	Name string
-	// District is the district to which the binding or the value leads, whether or not that district takes the
-	// request. It is "" if the role is unbound or the value names no district.
+	// District is the office's district. For a role, it is the district of the unit that has the role; for a field, it
+	// is the district that the field names. It is "" if there is no such unit or district. It is set even if the
+	// district declines the request.
 	District string
 }
 
-// ParseOffice returns the office with an [Office.ID]. It reports false for the id of a unit.
+// ParseOffice parses an id returned by [Office.ID]. It returns false if id has no colon, as for the id of a unit.
 func ParseOffice(id string) (Office, bool) {
 	district, name, isOffice := strings.Cut(id, ":")
 	if !isOffice {
@@ -75,14 +80,15 @@ func ParseOffice(id string) (Office, bool) {
 	return Office{Name: name, District: district}, true
 }
 
-// IsZero reports whether there is no such office.
+// IsZero reports whether o is the zero Office, which means that no other office is involved.
 func (o Office) IsZero() bool { return o == Office{} }
 
-// ID returns what stands for the office in place of a unit's id, as in a [Handover]. It is "district:name", which
-// no unit of the case's own district can be called.
+// ID returns the string "district:name", which identifies the office where a unit's id would otherwise appear, as in a
+// [Handover]. No unit of the case's own district can have such an id.
 func (o Office) ID() string { return o.District + ":" + o.Name }
 
-// Title returns what a procedure calls the office.
+// Title returns the name under which the office is shown to people, as procedure m declares it. If m declares no name,
+// the title is "another agency".
 func (o Office) Title(m *procedure.Machine) i18n.Text {
 	if m.Role(o.Name) != nil || m.Field(o.Name) != nil {
 		return m.OfficeTitle(o.Name)
@@ -93,12 +99,14 @@ func (o Office) Title(m *procedure.Machine) i18n.Text {
 	return i18n.T("another agency")
 }
 
-// Handover is a change of the unit or the office that has the case. It is zero if that stays the same.
+// Handover records that a case passed from one unit or office to another. It is zero in an entry that leaves the case
+// where it was.
 type Handover struct {
-	From string // as in Holder.Party
+	From string // From and To are results of Assignee.Party
 	To   string
-	// ReturnNumber counts the returns between the two units from 1, and is 0 if this is not
-	// a return. Reverses is the sequence number of the handover that a return reverses.
+	// ReturnNumber and Reverses are set if the handover sends the case back to where it came from. ReturnNumber counts
+	// how often the case has been sent back between these two parties, in either direction, starting at 1. Reverses is
+	// the sequence number of the entry that handed the case over the other way.
 	ReturnNumber int
 	Reverses     int64
 }

@@ -10,46 +10,61 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// ChildRequest asks for a child case to be opened. The child's opening has the time of the
-// requesting entry, Parent as its actor, and Data and Documents as its input.
+// ChildRequest is the part of an entry that asks the engine to open a child case. A child case does some work for its
+// parent case, and is one of three kinds:
+//
+//   - an opinion, in which another office agrees or objects;
+//   - a request for steps, in which another office does the work of one of the parent's states;
+//   - a case of a separately written procedure.
+//
+// The child's opening has the time of the requesting entry, [Parent] as its actor, and Data and Documents as its input.
 type ChildRequest struct {
-	ID              string // derived, so that the same request always names the same case
+	// ID is derived from the parent's id, Name and the entry's Seq, so that a repeated delivery opens only one case.
+	ID              string
 	Name            string
 	Procedure       string
-	District        string // of the unit
-	InOtherDistrict bool   // District is not that of the parent
-	Unit            string // "" leaves the choice to the child's own binding
+	District        string // the district in which the child is opened
+	InOtherDistrict bool   // District differs from the parent's district
+	Unit            string // the unit that gets the child, or "" to let the child's district choose
 	Data            []FieldValue
 	Documents       []Document
-	Excluded        []string // as in Predecessor; nil in another district, where the ids differ
-	// Askers are the officers who cannot give this opinion because they asked for it. Their ids are those of the
-	// parent's journal. It is nil for any other child. The list is never modified.
+	Excluded        []string // officers barred from the child; nil in another district, where officers have other ids
+	// Askers lists the officers who asked for this opinion, and therefore may not give it. The ids are those used in
+	// the parent's journal. Askers is nil if the child is not an opinion. The list is never modified.
 	Askers []string
-	// Limit is the time to answer; see [casefile.Case.Limit]. It is zero for a written procedure, which has its own.
+	// Limit is the time that the child has to answer. It is zero for a separately written procedure, which declares its
+	// own limits.
 	Limit sla.Limit
-	// Balance is as in [casefile.Case].
+	// Balance is set if the parent has been in this step before, and Limit is what remains of the step's time budget.
 	Balance sla.Balance
-	// Due is when Limit ends by the calendar of the asking case. It is zero if there is no limit, or its end is not
+	// Due is when Limit ends according to the parent's calendar. It is zero if there is no limit, or if its end is not
 	// known.
 	Due time.Time
-	// Classes are those of the case, by which a request chooses its limits. They are nil for a written child procedure,
-	// which records its own. The list is never modified.
+	// Classes is a copy of the parent's district classes, such as "remote", which select the child's time limits. It is
+	// nil for a separately written procedure, which records its own classes. The list is never modified.
 	Classes []string
-	// IsSteps means that the request is for the steps of a state at another office.
+	// IsSteps reports that the child is a request for steps.
 	IsSteps bool
-	// IsBinding means that an officer chose the office, and that the case heeds it: a wait for all children includes
-	// it, and its objection stands. Every advisory request has it from rules edition 6.
+	// IsBinding is set for an extra opinion that the procedure does not declare (see [IsAdvisory]), if its answer
+	// counts like any other. The parent then includes it when waiting for all its children, and an objection has its
+	// usual effect. From [RulesEdition] 6 on, every such opinion is binding.
 	IsBinding bool
-	// AtDesk is set for an opinion that opens at home, where Unit records the answer of the office.
+	// AtDesk is set if the asked office cannot receive this request for an opinion, and says why. The child is then
+	// opened in the parent's district, where Unit records the answer on the office's behalf.
 	AtDesk DeskReason
 }
 
-// AskersIn returns the Case.Askers of the child: those askers who are officers of its lineage, under the ids that they
-// have there. lineage holds the districts of that lineage, and parent is the district of the requesting case.
+// AskersIn returns the officers of the asked district who may not give this opinion, because they asked for it
+// themselves. It translates r.Askers into the ids that those officers have in the asked district, and leaves out
+// officers of unrelated districts.
+//
+// The lineage parameter lists the asked district, and any districts that share its staff after a merger. The parent
+// parameter is the district of the requesting case. For example, if r.Askers is ["an", "west:binh"], parent is "east"
+// and lineage is ["west"], the result is ["binh"].
 func (r *ChildRequest) AskersIn(lineage []string, parent string) []string {
 	var askers []string
 	for _, asker := range r.Askers {
-		// An officer at the desk of another district has the form "district:id".
+		// An officer who acted from another district is recorded as "district:id".
 		district, id, isElsewhere := strings.Cut(asker, ":")
 		if !isElsewhere {
 			district = parent
@@ -63,8 +78,10 @@ func (r *ChildRequest) AskersIn(lineage []string, parent string) []string {
 	return askers
 }
 
-// BoundUnit returns the unit as a role binding spells it: "district:unit" for another
-// district. It returns "" if no binding has chosen the unit.
+// BoundUnit returns the unit to which the request was sent, in the form that a command uses to choose it: "unit", or
+// "district:unit" for a unit of another district. An audit uses it to rebuild the command from the entry.
+//
+// It returns "" if the request names no unit, or if r.Unit only records the answer for another office (see AtDesk).
 func (r *ChildRequest) BoundUnit() string {
 	if r.Unit == "" || r.AtDesk != "" {
 		return ""
@@ -75,82 +92,101 @@ func (r *ChildRequest) BoundUnit() string {
 	return r.Unit
 }
 
-// IsAdvisory is as for [casefile.Child].
+// IsAdvisory reports whether r is an advisory request; see the function [IsAdvisory].
 func (r *ChildRequest) IsAdvisory() bool { return IsAdvisory(r.Procedure) }
 
-// IsAdvisory reports whether a procedure name is that of a request for advice.
+// IsAdvisory reports whether a child case with the given procedure name is an advisory request. That is an opinion
+// which an officer asks from an office of their own choice, in addition to the opinions that the procedure declares.
 func IsAdvisory(procedureName string) bool {
 	_, request := procedure.SplitRequest(procedureName)
 	return request == procedure.AdvisoryRequest
 }
 
-// DeskReason tells why the desk of the asking case holds an opinion, and records the answer of the asked office. It is
-// "" if the office holds the opinion itself.
+// DeskReason says why a request for another office's opinion could not be sent to that office. The unit that has the
+// asking case (the "desk") then gets the request, and records the office's answer on its behalf. The value is "" for a
+// request that the office handles itself.
 type DeskReason string
 
 const (
-	// OfficeUnbound means that no district could be asked, because the office has none.
+	// OfficeUnbound means that no district is known for the office, so the request had nowhere to go.
 	OfficeUnbound DeskReason = "unbound"
-	// OfficeDeclined means that the office's district did not take the request. The office may never have learnt of
-	// it, so its silence is no answer.
+	// OfficeDeclined means that the office's district did not accept the request. The office may never have seen the
+	// question, so a timeout does not count as its answer.
 	OfficeDeclined DeskReason = "declined"
 )
 
-// RequestChange says which request a command concerns, and what it asks for.
+// RequestChange holds the arguments of a command that makes, extends or recalls a request. A request is a child case
+// that asks another office for an opinion or for work.
 type RequestChange struct {
-	// Name is the name of a request that the procedure declares. For an advisory request it is the unit to ask, or
+	// Name is the name of a request that the procedure declares. An officer can also ask for an extra opinion that the
+	// procedure does not declare, called an advisory request. Name is then the unit to ask, as "unit" or
 	// "district:unit".
 	Name string
-	// Due is the date of an extension or of an advisory request, or 0.
+	// Due is the new due date of an extended request, or the due date of an advisory request. It is 0 if no date was
+	// given.
 	Due calendar.Date
-	// Unit is the unit to ask for a declared request, if the officer has named one.
+	// Unit is the unit to ask for a declared request, or "" if the officer has not chosen a unit.
 	Unit string
 }
 
-// ChildNotice names a child that must be notified that its parent has ended or no longer needs it, unless Reopens or
-// Change is set.
+// ChildNotice is the part of an entry that asks the engine to notify a child case. If neither Reopens nor Change is
+// set, the notice says that the parent has ended or no longer needs the child. ID and District identify the child.
 type ChildNotice struct {
 	ID       string
 	District string
-	Reopens  bool // instead, the parent's ending was undone
-	// Change is set if the child is suspended, resumed or extended instead.
+	Reopens  bool // the parent needs the child again, as when the parent's ending was undone
+	// Change is set if the child is to be suspended, resumed or given more time.
 	Change NoticeChange
-	// Due is the new [casefile.Child.Due] after a resumption or an extension.
+	// Due is the child's new due date after a resumption or an extension.
 	Due time.Time
 }
 
-// NoticeChange is a change to the time of a request. Its value is the event by which it is delivered.
+// NoticeChange says how a parent case changes the timers of a child case. Its value is the event of the command that
+// delivers the change to the child.
 type NoticeChange string
 
-// The changes.
+// The values of NoticeChange.
 const (
 	NoticeSuspends NoticeChange = EventParentSuspended
 	NoticeResumes  NoticeChange = EventParentResumed
 	NoticeExtends  NoticeChange = EventParentExtended
 )
 
-// RelativeEvent is an event of a child as its parent records it, or the reverse.
+// RelativeEvent describes, in the journal of one case, something that happened to its child or its parent. For example,
+// a ChildEnded entry has the child's final State, its Outcome and the time at which it ended.
 type RelativeEvent struct {
-	ID      string // the child; in a child's own Notified or Corrected entry, the parent
+	ID      string // the id of the other case: the child in a parent's journal, and the parent in a child's journal
 	State   string
 	Outcome procedure.Outcome
 	EndedAt time.Time
-	// Event is set for Notified. It is the move that the child takes, at once or when it
-	// resumes, or "" if the child continues on its own. For ChildEnded it is set if that move ended it.
+	// Event is the transition that the child takes because its parent has ended or no longer needs it. In a Notified
+	// entry, "" means that the child carries on. In a ChildEnded entry, Event is set only if that transition ended the
+	// child.
 	Event string
-	// Seq is the relative's entry that ended, reopened or corrected it.
+	// Seq is the sequence number of the reported entry in the other case's journal.
 	Seq int64
-	// WasActedOn is set for ChildReopened if the parent has moved or ended since, and may still return. It is set for
-	// ChildEnded if the case has not returned since, or has replaced the request: the entry's Data is then withheld.
+	// WasActedOn has a different meaning in each of two kinds of entry.
+	//
+	// In a ChildReopened entry, it means that the parent has moved on or ended since the child answered. A head must
+	// then decide whether to roll the parent back.
+	//
+	// In a ChildEnded entry, it means that the entry's Data is recorded but not copied into the parent. Either the
+	// parent acted on an earlier answer of this child and has not been rolled back, or a newer request has replaced
+	// this child.
 	WasActedOn bool
-	// Followed is set for a child's silence and for the ChildEnded that records it. It counts the suspensions,
-	// resumptions and extensions of the parent that had reached the child.
+	// Followed counts the parent's suspensions, resumptions and extensions that had reached the child when a timeout
+	// ended it. The parent uses the count to detect that one of them was still on its way. It is set both in the
+	// child's entry and in the parent's ChildEnded entry.
 	Followed int
-	// IsCrossed is set for ChildEnded if a silence has crossed a suspension or an extension, and so counts as a recall.
+	// IsCrossed is set in a ChildEnded entry if a request for an opinion timed out, but the timeout was unfair. Either
+	// the parent has been suspended since the timeout, or a suspension, resumption or extension had not reached the
+	// child yet. The timeout then does not count as an answer, and the request counts as recalled (cancelled by the
+	// parent).
 	IsCrossed bool
-	// IsDeclined is as in [decider.ChildEnd].
+	// IsDeclined reports that the asked district did not accept the request, so the child was never opened.
 	IsDeclined bool
-	// IsSteps is set for the ChildEnded of a request of steps. The entry's reason, values and documents then reach the
-	// case only with the move that the office has chosen.
+	// IsSteps is set in a ChildEnded entry if the child did the work of one of the parent's states at another office;
+	// see [ChildRequest]. That office answers by choosing a transition for the parent. The entry's reason, values and
+	// documents reach the parent only with that transition.
 	IsSteps bool
 }

@@ -9,38 +9,46 @@ import (
 	"github.com/motcua/motcua/engine/internal/canonical"
 )
 
-// codec writes fields as canonical bytes or reads them back. The methods in encode.go
-// describe each group once for both directions, so reader and writer cannot disagree. A
-// codec stays on the stack, and an empty field, as most are, costs one comparison.
+// codec encodes or decodes the fields of an entry, depending on isReading. The encoding is a sequence of fields in
+// ascending order of their numeric tags. A field can be a group, which contains further fields.
+//
+// The methods in encode.go list each struct's fields once for both directions, so the encoder and the decoder cannot
+// disagree. A codec stays on the stack, and skipping an empty field, which is the usual case, costs only a comparison.
 type codec struct {
 	isReading bool
-	next      uint64 // tag of the next field to read in this group; 0 at its end and when writing
-	depth     int
-	w         canonical.Writer
-	open      [maxDepth]canonical.OpenGroup // the groups being written
-	r         [maxDepth]canonical.Reader    // the frame and the groups being read
+	// When reading, next is the tag of the next field in the current group, or 0 at the group's end. When writing, it
+	// is always 0.
+	next  uint64
+	depth int
+	w     canonical.Writer
+	open  [maxDepth]canonical.OpenGroup // when writing, the groups that are open
+	// When reading, r[0] reads the top level and r[depth] reads the current group.
+	r [maxDepth]canonical.Reader
 }
 
-// maxDepth is the deepest nesting of groups, the frame included.
+// maxDepth is the deepest nesting of groups in an encoded entry, counting the top level.
 const maxDepth = 7
 
+// beginReading prepares a new codec to decode b. Without this call, a codec encodes.
 func (c *codec) beginReading(b []byte) {
 	c.isReading = true
 	c.r[0].Reset(b)
 	c.next = c.r[0].NextTag()
 }
 
-// fail records a decoding error.
+// fail records a decoding error that wraps canonical.ErrNotCanonical, and skips the rest of the current group.
 func (c *codec) fail(format string, args ...any) {
 	c.r[c.depth].Fail(fmt.Errorf("%w: "+format, append([]any{canonical.ErrNotCanonical}, args...)...))
 	c.next = 0
 }
 
-// reader returns the reader of the current group.
 func (c *codec) reader() *canonical.Reader { return &c.r[c.depth] }
 
-// str codes a string. It is split from strOf so that the test for an empty field is inlined;
-// the same goes for num, instant and begin.
+// str writes *v as the field with the given tag or, if c is decoding, reads that field into *v. An empty string is
+// omitted from the encoding.
+//
+// The work is done by strOf, so that str is small enough to be inlined. num, instant and begin are split in the same
+// way.
 func str[T ~string](c *codec, tag uint64, v *T) {
 	if c.next == tag || *v != "" {
 		strOf(c, tag, v)
@@ -56,20 +64,21 @@ func strOf[T ~string](c *codec, tag uint64, v *T) {
 	c.next = c.reader().NextTag()
 }
 
-// strs codes a list of strings, by repeating the tag.
+// strs writes *list or, if c is decoding, reads into *list. Each string is a separate field with the same tag.
 func strs[T ~string](c *codec, tag uint64, list *[]T) {
-	for i := range *list { // empty when reading
+	for i := range *list { // the list is empty when reading
 		c.w.Item(tag, string((*list)[i]))
 	}
 
-	for c.next == tag { // never when writing
+	for c.next == tag { // never true when writing
 		s, _ := c.reader().Item(tag)
 		*list = append(*list, T(s))
 		c.next = c.reader().NextTag()
 	}
 }
 
-// officerIDs codes a list of officers as one text. A space separates their ids, which cannot contain one.
+// officerIDs writes *ids or, if c is decoding, reads into *ids. The list is stored as one string with spaces between
+// the ids, which is safe because an officer's id cannot contain a space.
 func officerIDs(c *codec, tag uint64, ids *[]string) {
 	if c.next == tag || len(*ids) > 0 {
 		officerIDsOf(c, tag, ids)
@@ -85,7 +94,8 @@ func officerIDsOf(c *codec, tag uint64, ids *[]string) {
 	c.next = c.reader().NextTag()
 }
 
-// num codes a number that is never negative.
+// num writes *v as the field with the given tag or, if c is decoding, reads that field into *v. The number must not be
+// negative. Zero is omitted from the encoding.
 func num[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
 	if c.next == tag || *v != 0 {
 		numOf(c, tag, v)
@@ -101,13 +111,14 @@ func numOf[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
 	c.next = c.reader().NextTag()
 }
 
-// nums codes a list of sequence numbers.
+// nums writes *list or, if c is decoding, reads into *list. The elements are sequence numbers of entries, and each is a
+// separate field with the same tag.
 func (c *codec) nums(tag uint64, list *[]int64) {
-	for _, n := range *list { // empty when reading
+	for _, n := range *list { // the list is empty when reading
 		c.w.Uint(tag, uint64(n))
 	}
 
-	for c.next == tag { // never when writing
+	for c.next == tag { // never true when writing
 		var n int64
 		numOf(c, tag, &n)
 		*list = append(*list, n)
@@ -156,8 +167,8 @@ func (c *codec) instantOf(tag uint64, v *time.Time) {
 	c.next = c.reader().NextTag()
 }
 
-// begin opens a group, which the caller closes with end or endOptional. It returns false
-// when reading bytes that lack the group.
+// begin starts to write or read a group (a nested set of fields) with the given tag. It returns false if c is decoding
+// and the input has no such group. If it returns true, the caller must close the group with end or endOptional.
 func (c *codec) begin(tag uint64) bool { return (c.next == tag || !c.isReading) && c.enter(tag) }
 
 func (c *codec) enter(tag uint64) bool {
@@ -171,7 +182,8 @@ func (c *codec) enter(tag uint64) bool {
 	return true
 }
 
-// end closes a group that is written even if it is empty, such as a list element.
+// end closes the group (a nested set of fields) that begin or each has opened. The group is written even if it is
+// empty, as a list element must be. When decoding, end passes any error inside the group on to the enclosing reader.
 func (c *codec) end() {
 	c.depth--
 	if !c.isReading {
@@ -180,11 +192,12 @@ func (c *codec) end() {
 	}
 
 	groupErr := c.r[c.depth+1].Done()
-	c.reader().Fail(groupErr) // does nothing if the group was read without an error
+	c.reader().Fail(groupErr) // does nothing if groupErr is nil
 	c.next = c.reader().NextTag()
 }
 
-// endOptional closes a group that is omitted if it is empty.
+// endOptional closes the group (a nested set of fields) that begin has opened. Unlike end, it omits an empty group when
+// encoding, and rejects an empty group when decoding.
 func (c *codec) endOptional() {
 	if !c.isReading {
 		c.depth--
@@ -192,15 +205,20 @@ func (c *codec) endOptional() {
 		return
 	}
 
-	// Otherwise two encodings, with different hashes, would decode to the same value.
+	// Reject an empty group, because otherwise two encodings with different hashes would decode to the same value.
 	if c.reader().Empty() {
 		c.fail("an empty group must be omitted")
 	}
 	c.end()
 }
 
-// each opens element i of a list of groups, appending it first when reading. It returns
-// false after the last element.
+// each drives a loop that encodes or decodes a list of structs. It opens the nested group of fields for element i, and
+// returns false if there is no such element. When decoding, it first appends a zero element to *list. Use it like this:
+//
+//	for i := 0; each(c, tag, &list, i); i++ {
+//		str(c, 1, &list[i].Name)
+//		c.end()
+//	}
 func each[T any](c *codec, tag uint64, list *[]T, i int) bool {
 	if !c.isReading {
 		return i < len(*list) && c.begin(tag)
@@ -209,7 +227,7 @@ func each[T any](c *codec, tag uint64, list *[]T, i int) bool {
 		return false
 	}
 
-	if i == 0 { // elements are large, so growing would cost more than counting
+	if i == 0 { // allocate once: elements are large, so counting them is cheaper than growing the slice
 		*list = slices.Grow(*list, c.reader().Repeats())
 	}
 	var element T

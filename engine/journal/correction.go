@@ -7,49 +7,58 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Correction is what the entries of one correction share: the request, and the entry that carries
-// it out or declines it. The new values and documents are in Entry.Data and Entry.Documents.
+// Correction describes the correction of a mistake in a case. It appears in the entry that carries out the correction.
+// If a head must confirm the correction, it also appears in the request, and in any entry that declines the request.
+// New values and documents are in [Entry.Data] and [Entry.Documents].
 type Correction struct {
-	// Event is EventCorrect, EventVoid, EventReopen or EventReceivedEarlier.
+	// Event is the kind of correction: [EventCorrect], [EventVoid], [EventReopen] or [EventReceivedEarlier].
 	Event string
-	// Request is the sequence number of the request, or 0 if none was needed.
+	// Request is the sequence number of the entry that requested the correction, or 0 if no request was needed.
 	Request int64
-	// By and For identify the requester, as in Entry.Actor and Entry.For. For a correction that a
-	// relative passed on or caused, Entry.Child names that case.
+	// By is the requester, and For is the person on whose behalf they acted, as in [Entry.Actor] and [Entry.For]. If a
+	// parent or child case passed on or caused the correction, [Entry.Child] names that case.
 	By, For string
-	// Alone means that a head had to confirm, but the requester has no head above them.
+	// Alone reports that the correction needed confirmation by a unit's head, but the requester has no head above them.
 	Alone bool
-	// Stated is a past time that the requester attests, or zero.
+	// Stated is a past time that the requester attests, such as when the application really arrived, or zero.
 	Stated time.Time
-	// Supply is the entry that ended a wait for the applicant, if a ReceivedEarlier entry corrects when they came. It is
-	// 0 for the receipt of the application.
+	// Supply is set if a ReceivedEarlier entry corrects when the applicant brought requested documents. It is the
+	// sequence number of the entry that ended the wait for the applicant. It is 0 if the time of the application itself
+	// is corrected.
 	Supply int64
-	// DuplicateOf is the number of the case that a voided case duplicates, or "".
+	// DuplicateOf is the number of the original case if this case is voided as a duplicate, and otherwise "".
 	DuplicateOf string
-	// RulesHash and TextsHash name the version to which the case migrates, or would if the request were
-	// confirmed at once, because of its time of receipt. They are empty if it keeps its version.
+	// RulesHash and TextsHash are set if a corrected time of receipt falls under another procedure version, so that the
+	// case must migrate. They identify that version. In a request, they identify the version that an immediate
+	// confirmation would choose.
 	RulesHash, TextsHash string
-	// Extensions are those that an EventCorrect replaces or removes. The list is never modified.
+	// Extensions lists the timer extensions that an EventCorrect replaces or removes. The list is never modified.
 	Extensions []CorrectedExtension
 }
 
-// IsBy reports whether an officer asked for the correction, or it was asked for in their name.
+// IsBy reports whether officer requested the correction, or somebody requested it on officer's behalf.
 func (c *Correction) IsBy(officer string) bool {
 	return officer != "" && (officer == c.By || officer == c.For)
 }
 
-// CorrectedExtension is the part of a correction that replaces the latest extension of one timer.
+// CorrectedExtension is the part of a [Correction] that changes or removes the latest extension of one timer, as when
+// 30 days were granted instead of 3.
 type CorrectedExtension struct {
-	// Timer is a declared timer's name, or sla.Step.
+	// Timer is the name of a timer that the procedure declares, or [sla.StepTimer].
 	Timer string
-	// Entry is the sequence number of the move that granted the extension, or of the opening that inherited it.
+	// Entry is the sequence number of the transition that granted the extension. If the extension was inherited from a
+	// voided case, Entry is that of the opening.
 	Entry int64
-	// Old is the amount that is replaced, and New the one that replaces it. New is zero if the extension is removed.
+	// Old is the amount that was granted, and New is the corrected amount. New is zero if the extension is removed.
 	Old, New calendar.Limit
 }
 
-// WithoutTakenBack returns a journal without its TakenBack entries, the moves they undo and the entries in between,
-// and without the moves and expiries that a reopening cancelled. The result has gaps in its sequence numbers.
+// WithoutTakenBack returns a copy of a case's journal without the transitions that were later undone. Use it to find
+// out what still applies, such as which documents the applicant has been issued. The result has gaps in its sequence
+// numbers.
+//
+// A [TakenBack] entry is removed together with the transition that it undoes and all entries between the two. A
+// [Reopened] entry is kept, but the transitions, transfers and expiries that it cancels are removed.
 func WithoutTakenBack(entries []Entry) []Entry {
 	var kept []Entry
 	for _, e := range entries {

@@ -1,7 +1,10 @@
-// Package journal defines the events that are stored for a case, and their canonical bytes.
+// Package journal defines the entries of a case's journal, and the bytes in which they are stored. Package decider
+// creates entries, package casefile applies them to compute a case's state, and audits and reports read them. A program
+// that embeds the engine normally sees entries through package view instead.
 //
-// An [Entry] is one event, and its [Kind] says which fields are set. [EncodeEntry] writes the bytes that are stored and
-// hashed, and [DecodeEntry] reads them. JSON is only a rendering of an entry, and is never hashed.
+// An [Entry] records one event, and its [Kind] says which fields are set. [EncodeEntry] returns the bytes that are
+// stored and hashed, and [DecodeEntry] parses them. JSON is only used to display an entry, and is never hashed.
 //
-// Apart from the values of its codes, the API of this package may change in any release.
+// The string values of the constants, such as those of [Kind], are stable. The rest of this package's API may change in
+// any release.
 package journal

@@ -5,23 +5,23 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// EncodeEntry appends the canonical bytes of an entry to dst. These bytes are hashed, stored
-// and compared, and equal entries always give equal bytes. prev is the hash of the previous
-// entry, or zero for the first.
+// EncodeEntry appends the canonical encoding of e to dst, and returns the extended slice. These are the bytes that are
+// stored, hashed and compared, and equal entries always give equal bytes. prev is the hash of the previous entry in the
+// journal, or zero for the first entry.
 //
-// The format is version 1 of package journal, with these tags:
+// The encoding is version 1 of a tag-length-value format, with these tags:
 //
-//	 1 prev (hash)      13 holder {}             25 notice {} *
-//	 2 seq              14 datum {} *            26 timer change {} *
+//	 1 prev (hash)      13 assignee {}           25 notice {} *
+//	 2 seq              14 field value {} *      26 timer change {} *
 //	 3 at               15 reason (hash)         27 handover {}
 //	 4 kind (name)      16 document {} *         28 opening {}
 //	 5 event            17 lacks (text) *        29 suspension {}
 //	 6 actor            18 issued (name) *       30 deadline {}
 //	 7 for              19 branch                31 child {}
-//	 8 command          20 to                    32 cites (seq) *
+//	 8 command          20 to                    32 evidence (seq) *
 //	 9 digest (hash)    21 outcome               33 question {} *
 //	10 rules            22 effective             34 channel
-//	11 register         23 wait                  35 takes back (seq)
+//	11 config log       23 wait                  35 takes back (seq)
 //	12 calendar         24 child request {} *    36 correction {}
 //	                                             37 gap {}
 //	38 officer          39 answer (seq)          40 extra document {} *
@@ -30,11 +30,11 @@ import (
 //	53 taken from       54 silence               55 ruling {}
 //	60 request {}       70 classes (text) *      71 place
 //	72 unchanged (text) *  73 successor             74 its district
-//	75 breaks the first promise
+//	75 breaks the original due date
 //
-// {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
-// signed. Enumerations are written by name, never by number. The codec's methods list the
-// fields of each group in tag order.
+// {} marks a nested group of fields, and * marks a list. Numbers are uvarints, except that field values and the amounts
+// of time limits are signed. Enumerations are written by name, never by number. The methods in encode.go and
+// encode_opening.go list the fields of each group in tag order.
 func EncodeEntry(dst []byte, prev [32]byte, e *Entry) []byte {
 	var c codec
 	c.w.Reset(dst)
@@ -42,9 +42,9 @@ func EncodeEntry(dst []byte, prev [32]byte, e *Entry) []byte {
 	return c.w.Bytes()
 }
 
-// DecodeEntry reads the bytes written by EncodeEntry. Any other input gives an error
-// wrapping journal.ErrNotCanonical and never a panic, so whatever decodes also encodes
-// to the same bytes. The entry keeps no reference to b.
+// DecodeEntry parses bytes written by [EncodeEntry], and returns the entry with the hash of the previous entry. Any
+// other input gives an error, never a panic, so encoding a decoded entry always reproduces b. The entry keeps no
+// reference to b.
 func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 	var c codec
 	c.beginReading(b)
@@ -55,8 +55,8 @@ func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 	return prev, e, c.r[0].Done()
 }
 
-// DecodeHead reads only the beginning of bytes that DecodeEntry accepts: the fields Seq, At, Kind, Event,
-// Actor, For, Command, Digest and Rules. For other bytes its result means nothing.
+// DecodeHead is a faster form of [DecodeEntry] that parses only the fields Seq, At, Kind, Event, Actor, For, Command,
+// Digest and Rules. It reports no errors, so use it only for bytes that are known to be valid.
 func DecodeHead(b []byte) (e Entry) {
 	var c codec
 	var prev [32]byte
@@ -65,8 +65,8 @@ func DecodeHead(b []byte) (e Entry) {
 	return e
 }
 
-// entry codes a whole entry: it writes it or, if c.isReading, reads it. Like the methods below it, it follows the order
-// of the tags, which the format requires. The tags that it skips are not in use.
+// entry encodes or, if c.isReading, decodes a whole entry and prev, the hash of the entry before it. Here and in the
+// methods below, the fields must be listed in ascending order of their tags. The missing tags are not in use.
 func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	c.head(prev, entry)
 	num(c, 11, &entry.ConfigLog)
@@ -85,7 +85,6 @@ func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	c.instant(22, &entry.Effective)
 	str(c, 23, &entry.Wait)
 
-	// each opens the next element of a list, and is false after the last. When reading, it appends that element first.
 	for i := 0; each(c, 24, &entry.ChildRequests, i); i++ {
 		c.childRequest(&entry.ChildRequests[i])
 		c.end()
@@ -101,7 +100,7 @@ func (c *codec) entry(prev *[32]byte, entry *Entry) {
 	}
 	c.handover(27, &entry.Handover)
 
-	// A group behind a pointer is written only if the pointer is set. When reading, the bytes decide.
+	// When writing, omit the group if its pointer is nil. When reading, begin reports whether the group is present.
 	if (c.isReading || entry.Opening != nil) && c.begin(28) {
 		c.opening(&entry.Opening)
 		c.end()
@@ -189,7 +188,8 @@ func (c *codec) ruling(ruling *Ruling) {
 	num(c, 5, &ruling.Revokes)
 }
 
-// head codes the beginning of an entry, which is all that DecodeHead reads.
+// head encodes or decodes the leading fields of an entry, depending on c.isReading. It is a separate method so that
+// [DecodeHead] can read these fields without decoding the rest.
 func (c *codec) head(prev *[32]byte, e *Entry) {
 	hash(c, 1, prev)
 	num(c, 2, &e.Seq)
@@ -260,8 +260,9 @@ func (c *codec) gap(tag uint64, gap *Gap) {
 	}
 }
 
+// migration encodes the Migration that *field points to, which must not be nil. When decoding, it allocates a Migration
+// and stores the pointer in *field.
 func (c *codec) migration(field **Migration) {
-	// The pointer is nil in an entry that is being decoded. When writing, the caller has checked that it is set.
 	if c.isReading {
 		*field = new(Migration)
 	}
@@ -342,7 +343,8 @@ func (c *codec) timerChange(change *sla.Change) {
 	c.boolean(30, &change.IsPeriod)
 }
 
-// timer is hashed in the opening of a case that replaces a voided one.
+// timer encodes or decodes the complete state of a timer. An entry contains such a state only in Predecessor.Timers,
+// when a new case inherits the timers of a case that was voided (cancelled as entered by mistake).
 func (c *codec) timer(t *sla.Timer) {
 	str(c, 1, &t.Name)
 	c.boolean(2, &t.Active)
@@ -444,20 +446,21 @@ func (c *codec) data(tag uint64, list *[]FieldValue) {
 	}
 }
 
+// documents encodes or decodes a list of documents, each with the hashes of its files.
 func (c *codec) documents(tag uint64, list *[]Document) {
 	for i := 0; each(c, tag, list, i); i++ {
 		doc := &(*list)[i]
 		str(c, 1, &doc.Name)
 		hash(c, 2, &doc.Commitment)
 
-		// Files packs its commitments into one string, but the format has a group for each.
+		// Files packs the files' commitments into one string, but the encoding has a group for each file.
 		files := doc.Files.List()
 		for j := 0; each(c, 3, &files, j); j++ {
 			hash(c, 1, &files[j])
 			c.end()
 		}
-		// When reading, Files is still empty, and gets the list that was just read. When writing, an empty Files has
-		// given an empty list, so nothing is added.
+		// When reading, fill Files from the list that was just read. When writing, this changes nothing, because an
+		// empty Files has given an empty list.
 		if doc.Files == "" {
 			for _, file := range files {
 				doc.Files = doc.Files.With(file)
@@ -475,9 +478,10 @@ func (c *codec) limit(tag uint64, l *sla.Limit) {
 	}
 }
 
-// calendarLimit writes or reads a limit, with its unit by name. Reading fails on a name that no unit has.
+// calendarLimit encodes or decodes a length of time, such as 5 working days. The unit is stored by name, and decoding
+// fails if the name is unknown.
 func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
-	if !c.begin(tag) { // the bytes have no such group, which stands for the zero limit
+	if !c.begin(tag) { // the group is absent from the input, which means the zero limit
 		return
 	}
 
@@ -489,10 +493,10 @@ func (c *codec) calendarLimit(tag uint64, limit *calendar.Limit) {
 	c.boolean(4, &limit.Ending.AtMidnight)
 	c.boolean(5, &limit.Ending.RollsForward)
 
-	if c.isReading { // the bytes have been read into the two copies, which are converted back
+	if c.isReading { // convert the decoded values back to the types of their fields
 		limit.CutOff = int(cutOff)
 
-		// Search for the name from Minute, which is the last unit, down to 0, which is no unit and has the name "".
+		// Find the unit with this name. Minute is the highest unit, and 0 means no unit and has the name "".
 		limit.Unit = calendar.Minute
 		for limit.Unit > 0 && limit.Unit.String() != unitName {
 			limit.Unit--

@@ -1,7 +1,8 @@
 package journal
 
+// opening encodes the Opening that *field points to, which must not be nil. When decoding, it allocates an Opening and
+// stores the pointer in *field.
 func (c *codec) opening(field **Opening) {
-	// The pointer is nil in an entry that is being decoded. When writing, the caller has checked that it is set.
 	if c.isReading {
 		*field = new(Opening)
 	}
@@ -58,8 +59,9 @@ func (c *codec) tightened(tag uint64, list *[]TightenedLimit) {
 	}
 }
 
+// predecessor encodes or decodes pred, the snapshot of an earlier case that is stored in a new case's first entry.
 func (c *codec) predecessor(tag uint64, pred *Predecessor) {
-	if !c.begin(tag) { // the bytes being read have no such group, which stands for the zero Predecessor
+	if !c.begin(tag) { // the group is absent from the input, which means the zero Predecessor
 		return
 	}
 
@@ -151,7 +153,8 @@ func (c *codec) originalDue(promise *OriginalDue) {
 	str(c, 4, &promise.NextAttester)
 }
 
-// EncodeOrigin returns the canonical bytes of an origin.
+// EncodeOrigin returns the canonical encoding of origin. An audit compares the encodings to check that a recorded
+// Origin equals the Origin that it has recomputed.
 func EncodeOrigin(origin Origin) []byte {
 	var c codec
 	c.w.Reset(nil)
@@ -159,7 +162,8 @@ func EncodeOrigin(origin Origin) []byte {
 	return c.w.Bytes()
 }
 
-// Encode returns the canonical bytes of the predecessor.
+// Encode returns the canonical encoding of p. An audit compares the encodings to check that a recorded Predecessor
+// equals the Predecessor that it has recomputed from the earlier case's journal.
 func (p *Predecessor) Encode() []byte {
 	var c codec
 	c.w.Reset(nil)

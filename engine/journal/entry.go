@@ -9,135 +9,152 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Entry is one event in a case's journal. It carries every result that Apply needs, and its Kind
-// determines which fields are set. The slices of an entry in a Decision are reused by the next
-// Decide into that Decision.
+// Entry is one event in a case's journal. It records the results of a decision, such as the new state and due dates, so
+// that [casefile.Apply] can rebuild the case without evaluating any rule. Kind determines which fields are set.
+//
+// The slices of an entry in a [decider.Decision] are overwritten when that Decision is reused.
 type Entry struct {
-	// Seq is the entry's place in the journal, counted from 1 without a gap.
+	// Seq is the entry's sequence number in the journal, counted from 1 without gaps.
 	Seq int64
-	// At is the time of the entry. It is never earlier than that of the previous entry.
+	// At is the time of the entry. It is never earlier than the time of the previous entry.
 	At time.Time
-	// Kind tells what the entry records.
+	// Kind says what the entry records.
 	Kind Kind
-	// Event is the event of a declared move or of a built-in command.
+	// Event is the name of the transition or built-in command, such as "validate" or [EventClaim].
 	Event string
 
-	// Actor is who made the entry: an officer's id, Applicant, Parent, Program or Engine.
+	// Actor is who made the entry: an officer's id, [Applicant], [Parent], [Program] or [Engine].
 	Actor string
-	// For is whom an officer acted for: an officer on leave, or Applicant. It is "" if they acted for themselves.
+	// For is the person on whose behalf an officer acted: a colleague on leave, or [Applicant]. It is "" if the officer
+	// acted for themselves.
 	For string
-	// Command is the id of the command behind the entry. It is "" for the entry of a timer or a delivery.
+	// Command is the id of the command that produced the entry. It is "" if a timer fired, or if the engine delivered
+	// news from another case.
 	Command string
-	// Digest is the salted hash of that command's content, or zero if Command is "".
+	// Digest is the salted hash of the command's content, or zero if Command is "".
 	Digest [32]byte
-	// Channel tells how the command arrived.
+	// Channel says how the command arrived.
 	Channel Channel
-	// Service is the name of the program that sent the command for the Actor, if Channel is ChannelService.
+	// Service is the name of the program that sent the command for Actor, if Channel is [ChannelService].
 	Service string
 
 	// Rules is the [RulesEdition] under which the entry was decided.
 	Rules int
-	// ConfigLog is the position of the last record that the district's register got strictly before At.
+	// ConfigLog is the position of the last record that was added to the district's configuration log strictly before
+	// At.
 	ConfigLog int64
-	// Calendar is the version of the calendar under which the entry was decided.
+	// Calendar is the version of the district's calendar under which the entry was decided.
 	Calendar string
-	// Assignee is who holds the case after the entry. It is zero once the case has ended.
+	// Assignee is who has the case after the entry. It is zero once the case has ended.
 	Assignee Assignee
 
-	// Data holds the values that a command gave or corrected, or that a parent or child passed on.
+	// Data holds the field values that a command gave or corrected, or that a parent or child case passed on.
 	Data []FieldValue
-	// Reason is the commitment to the text of the reason or note, or zero if the command had none.
+	// Reason is the salted hash of the command's reason or note, or zero if it had none. The text is stored outside the
+	// journal.
 	Reason Commitment
-	// Documents holds the documents that were filed or corrected. For Erased, it names what was erased.
+	// Documents holds the documents that were filed or corrected. In an Erased entry, it identifies what was erased.
 	Documents []Document
-	// Unchanged names those of Documents whose files the case or its predecessor had already.
+	// Unchanged names the elements of Documents whose files are not new, because the case or its [Predecessor] already
+	// had them.
 	Unchanged []string
-	// Lacks names the documents that are requested from the applicant.
+	// Lacks names the missing documents that the entry requests from the applicant.
 	Lacks []string
-	// ExtraDocuments holds those of Lacks that are new and in free text, as in [decider.Command].
+	// ExtraDocuments holds the documents in Lacks that the procedure does not declare, and that this entry describes in
+	// free text for the first time; see [ExtraDocumentName].
 	ExtraDocuments []Document
-	// Issued names the standard documents that the move issued, such as the receipt or the result.
+	// Issued names the standard documents that the transition issued, such as the receipt or the result.
 	Issued []procedure.IssuedDocument
-	// IssuedFiles are the declared documents that the move issued, as the case held them then.
+	// IssuedFiles holds the procedure's own documents that the transition issued, with the files that they had at the
+	// time.
 	IssuedFiles []Document
 
-	// Branch is the branch that the move took, counted from 1. It is 0 if the move has only one.
+	// Branch is the branch that the transition took, counted from 1. It is 0 if the transition has only one branch.
 	Branch int
 	// To is the state that the case enters or is restored to. It is "" if the state does not change.
 	To string
 	// Outcome is set if the entry ends the case.
 	Outcome procedure.Outcome
-	// TransferredTo is set for Transferred. It is the successor to open.
+	// TransferredTo is set in a Transferred entry. It is the case to be opened in the other district.
 	TransferredTo CaseRef
-	// BreaksOriginalDue marks a transfer that came too late to pass the first promise on. It is recorded because it
-	// depends on the sender's calendar, and both districts must go on counting the promise in the same place.
+	// BreaksOriginalDue marks a transfer that came so late that the sending district remains responsible for the due
+	// date first given to the applicant; see [OriginalDue]. It is recorded because it depends on the sender's calendar,
+	// and the reports of both districts must agree.
 	BreaksOriginalDue bool
-	// Effective is set if the entry takes effect before At, as when a child's end is delivered late.
+	// Effective is set if the entry takes effect before At, as when the news of a child case's end arrives late.
 	Effective time.Time
-	// Wait says what the case waits for in the state To, or again after a HandedBack.
+	// Wait says what the case waits for in the state To. In a HandedBack entry, it is the wait that continues.
 	Wait procedure.WaitsFor
-	// ChildRequests lists the children to open.
+	// ChildRequests lists the child cases to open.
 	ChildRequests []ChildRequest
-	// Notices lists the children to notify that they are no longer needed or are needed again, or that their
-	// time changes.
+	// Notices lists the child cases to notify that they are no longer needed, are needed again, or are suspended,
+	// resumed or extended.
 	Notices []ChildNotice
-	// TimerChanges lists what the entry does to the timers, in the order in which it is applied.
+	// TimerChanges lists the entry's changes to the case's timers, in the order in which they are applied.
 	TimerChanges []sla.Change
-	// Handover is set if the case passes to another unit or office. For RefusedByPolicy, it is the return that was refused.
+	// Handover is set if the case passes to another unit or office. In a RefusedByPolicy entry, it is the refused
+	// attempt to send the case back.
 	Handover Handover
-	// NoTakeBack reports that the procedure makes the move final at once.
+	// NoTakeBack reports that the procedure does not allow this transition to be undone with [EventTakeBack].
 	NoTakeBack bool
 
-	// Opening is set for Opened, and for no other kind.
+	// Opening is set in an Opened entry, and in no other kind.
 	Opening *Opening
-	// Suspension is set for Suspended and Recomputed. For Resumed, it is the suspension that ended.
+	// Suspension is set in Suspended and Recomputed entries. In a Resumed entry, it is the suspension that ended.
 	Suspension Suspension
-	// Deadline is set for Expired, Warned, TargetMissed, Lifted and automatic moves.
+	// Deadline is set in Expired, Warned, TargetMissed, Retracted and NotTaken entries, and for a transition that a
+	// timer triggered.
 	Deadline DeadlineEvent
-	// Child is set for an event of a parent or child, and for a correction that such an event causes. For a move
-	// that a child triggers, only its ID is set.
+	// Child is set if the entry records news from the parent or from a child case, or a correction that such news
+	// caused. If a child case triggered a transition, Child.ID names that child.
 	Child RelativeEvent
-	// Evidence holds the sequence numbers of the returns that a RefusedByPolicy counts.
+	// Evidence is set in a RefusedByPolicy entry, which records that the case has been sent back too often. It holds
+	// the sequence numbers of the entries that sent it back before.
 	Evidence []int64
-	// TakesBack is the sequence number of the move that a TakenBack or a Reopened undoes. A Reopened
-	// cancels every later move too.
+	// TakesBack is the sequence number of the transition that a TakenBack or Reopened entry undoes. A Reopened entry
+	// also cancels every later transition.
 	TakesBack int64
-	// Questions are the findings that an Answered entry answers, at least one.
+	// Questions lists the findings that an Answered entry responds to. Such an entry has at least one.
 	Questions []Question
-	// Correction is set if Kind.IsCorrection.
+	// Correction is set if [Kind.IsCorrection] is true.
 	Correction *Correction
-	// Migration is set for Migrated.
+	// Migration is set in a Migrated entry.
 	Migration *Migration
-	// Gap is set for Reopened and ReceivedEarlier, and for a move with a [Entry.StatedSupply]. For ReceivedEarlier,
-	// From is the stated time and To the one that it replaces, even if that is earlier.
+	// Gap is set in Reopened and ReceivedEarlier entries, and for a transition with a [Entry.StatedSupply]. In a
+	// ReceivedEarlier entry, Gap.From is the corrected time of receipt and Gap.To is the time that it replaces, so From
+	// can be after To.
 	Gap Gap
-	// Officer is whom a Reminded or an Asked addresses (see [casefile.Prompt]), or who is Admitted or Excluded.
+	// Officer is the officer whom a Reminded, Asked, Admitted or Excluded entry concerns.
 	Officer string
-	// IsSilence marks the move by which a timeout ends a child case, except in a state that waits for a date, and the
-	// ChildEnded that records it in the parent. Silence lifts no objection.
+	// IsSilence marks a transition by which a child case ends because its time to answer ran out. It also marks the
+	// parent's ChildEnded entry for that ending. Silence does not lift an objection that the asked office made earlier.
+	// IsSilence is not set in a state that only waits for a date.
 	IsSilence bool
-	// HeldBy is the officer who held the case in the step or unit that a move or a forward leaves, or "" if none did
-	// or the step waited for the applicant. The case returns to that officer.
+	// HeldBy is the officer who had the case in the step or unit that this transition or forward leaves. If the case
+	// comes back, it goes to that officer. HeldBy is "" if no officer had the case, or if the step was a wait for the
+	// applicant.
 	HeldBy string
-	// TakenFrom is the officer who had the case without a lock, if the entry is a colleague's claim, move or forward.
+	// TakenFrom is the officer from whom a colleague took the case over by this claim, transition or forward; see
+	// [Assignee.MayBeTakenOver].
 	TakenFrom string
-	// Readers are the officers whom the entry makes readers of a confidential case.
+	// Readers lists the officers to whom the entry gives access to a confidential case.
 	Readers []Reader
-	// Answer is the sequence number of the answer that an AnswerAccepted or AnswerReturned reviews.
+	// Answer is the sequence number of the entry that an AnswerAccepted or AnswerReturned entry reviews.
 	Answer int64
-	// Ruling is set for Ruled, and for no other kind.
+	// Ruling is set in a Ruled entry, and in no other kind.
 	Ruling *Ruling
-	// Request is set for RequestChanged. In the request's own journal it has only the date of an extension.
+	// Request is set in a RequestChanged entry. In the child case's own journal, it has only the date of an extension.
 	Request RequestChange
-	// Classes are the case's classes of districts from this entry on, if it is the opening or has a Place. Like Data, they
-	// have no effect in a request for a correction. The list is sorted, and never modified.
+	// Classes holds labels of a district, such as "remote", that select the case's time limits from this entry on. Only
+	// the opening, or an entry that sets Place, changes the case's classes; see [Entry.SetsClasses]. An entry that
+	// requests a correction only proposes them. The list is sorted, and never modified.
 	Classes []string
-	// Place is set if a command gives the field [procedure.Place]. It is the district whose Classes were read: the one in
-	// that field, or the case's own if the field names none.
+	// Place is the district whose labels are in Classes. It is set if the command sets the field [procedure.Place],
+	// which says where the land or business lies. If that field names no district, Place is the case's own district.
 	Place string
 }
 
-// EffectiveAt returns the time from which the entry takes effect: Effective if set, else At.
+// EffectiveAt returns the time from which the entry takes effect: e.Effective if it is set, and otherwise e.At.
 func (e *Entry) EffectiveAt() time.Time {
 	if e.Effective.IsZero() {
 		return e.At
@@ -145,8 +162,8 @@ func (e *Entry) EffectiveAt() time.Time {
 	return e.Effective
 }
 
-// Assigns reports whether the entry gives the case to an officer whom its actor has named: it is an assignment, or a
-// move that names the next officer.
+// Assigns reports whether the entry's actor chose an officer for the case, either by an assignment or by a transition
+// that names the next officer.
 func (e *Entry) Assigns() bool {
 	namesNextOfficer := e.Kind.ChangesState() && e.Assignee.IsLocked()
 	return e.Kind == Assigned || namesNextOfficer
@@ -155,7 +172,8 @@ func (e *Entry) Assigns() bool {
 // ByOfficer reports whether an officer made the entry.
 func (e *Entry) ByOfficer() bool { return IsOfficer(e.Actor) }
 
-// Pins returns the rules hash of the version that an opening or a migration pins the case to, or "".
+// Pins returns the hash of the procedure rules that the case follows from this entry on. Only an opening or a migration
+// sets the procedure version, so Pins returns "" for any other entry.
 func (e *Entry) Pins() string {
 	switch {
 	case e.Opening != nil:
@@ -166,7 +184,8 @@ func (e *Entry) Pins() string {
 	return ""
 }
 
-// TextsHash returns the texts hash of the version that [Entry.Pins] returns, or "".
+// TextsHash returns the hash of the procedure's titles and other texts that the case uses from this entry on. It
+// returns "" unless the entry is an opening or a migration.
 func (e *Entry) TextsHash() string {
 	switch {
 	case e.Opening != nil:
@@ -177,13 +196,15 @@ func (e *Entry) TextsHash() string {
 	return ""
 }
 
-// AllowsMoreTime reports whether a correction or a migration gave a running timer a longer limit.
+// AllowsMoreTime reports whether the entry is a correction or a migration that gives one of the case's timers more
+// time.
 func (e *Entry) AllowsMoreTime() bool {
 	return slices.ContainsFunc(e.TimerChanges, func(t sla.Change) bool { return t.Later })
 }
 
-// MayFollowEnding reports whether a case that has ended can take the entry. Relatives still report to it, and
-// corrections and a corrected calendar still apply to it.
+// MayFollowEnding reports whether the entry is allowed in the journal of a case that has already ended. Examples are
+// news from a parent or child case, corrections, the effects of a corrected calendar, and annotations (see
+// [Kind.IsAnnotation]).
 func (e *Entry) MayFollowEnding() bool {
 	switch e.Kind {
 	case ChildEnded, ChildReopened, Notified, Corrected, ReceivedEarlier, Reopened, Recomputed, Retracted:
@@ -192,38 +213,48 @@ func (e *Entry) MayFollowEnding() bool {
 	return e.Kind.IsAnnotation() || (e.Kind == RequestChanged && e.IsFromParent())
 }
 
-// IsWithheld reports whether the entry records a child's answer whose values the case does not take yet.
+// IsWithheld reports whether the entry records a child case's answer whose values must not be copied into the parent
+// case yet. [RelativeEvent.WasActedOn] and [RelativeEvent.IsSteps] explain the two reasons.
 func (e *Entry) IsWithheld() bool {
 	return e.Kind == ChildEnded && (e.Child.WasActedOn || e.Child.IsSteps)
 }
 
-// IsFromParent reports whether the entry records that the parent has suspended, resumed or extended the case.
+// IsFromParent reports whether the entry, in a child case's journal, records a suspension, resumption or extension that
+// the parent case has sent.
 func (e *Entry) IsFromParent() bool {
 	isOfKind := e.Kind == Suspended || e.Kind == Resumed || e.Kind == RequestChanged
 	return isOfKind && e.Actor == Parent && e.Child.ID != ""
 }
 
-// Change returns the change that an entry records, if [Entry.IsFromParent].
+// Change returns what the parent case did to this child case: it suspended it, resumed it or extended its due date. The
+// result is valid only if [Entry.IsFromParent] is true.
 func (e *Entry) Change() NoticeChange {
-	if e.Kind == Resumed { // its event is that of every resumption
+	if e.Kind == Resumed { // e.Event is the same for every resumption, whether or not it came from the parent
 		return NoticeResumes
 	}
 	return NoticeChange(e.Event)
 }
 
-// FollowsFacts reports whether followFacts has written the entry.
+// FollowsFacts reports whether the engine wrote the entry by itself to keep the case's requests to other offices in
+// line with the case's data. For example, such an entry asks for an opinion that a corrected value has made necessary,
+// or takes the case back to wait for that opinion.
 func (e *Entry) FollowsFacts() bool { return e.Event == EventRequestAsk && e.Actor == Engine }
 
-// SetsClasses reports whether the entry's Classes replace those of the case.
+// SetsClasses reports whether e.Classes replaces the case's district classes, such as "remote", which select its time
+// limits. That is so for the opening, and for an entry that sets Place.
 func (e *Entry) SetsClasses() bool { return e.Seq == 1 || e.Place != "" }
 
-// PostponesReceipt reports whether the entry corrects a time of receipt to a later one.
+// PostponesReceipt reports whether the entry corrects the time at which an application or its missing documents were
+// received to a later time.
 func (e *Entry) PostponesReceipt() bool {
 	return e.Kind == ReceivedEarlier && e.Gap.From.After(e.Gap.To)
 }
 
-// DueByReceipt returns the recounted date if it has moved in the same direction as the receipt, and else the old one.
-// The two may have been counted under different calendars.
+// DueByReceipt chooses a timer's due date after the entry has corrected when an application or a document was received.
+// The old parameter is the due date before the correction, and recalculated is counted from the corrected time.
+//
+// If the receipt moved later, it returns the later of the two dates, and otherwise the earlier. The dates may have been
+// counted under different calendars, and this keeps a due date from moving in the opposite direction to the receipt.
 func (e *Entry) DueByReceipt(old, recalculated time.Time) time.Time {
 	if calendar.IsLater(recalculated, old) == e.PostponesReceipt() {
 		return recalculated
@@ -231,13 +262,15 @@ func (e *Entry) DueByReceipt(old, recalculated time.Time) time.Time {
 	return old
 }
 
-// IsTransition reports whether the entry is a move of the procedure or a forward.
+// IsTransition reports whether the entry records a transition (Moved, Stayed or Suspended), or the forwarding of the
+// case to another unit. The opening does not count.
 func (e *Entry) IsTransition() bool {
 	return e.Kind == Moved || e.Kind == Stayed || e.Kind == Suspended || e.Kind == Forwarded
 }
 
-// StatedSupply returns the time at which the applicant came, if the entry is a move that states one. Otherwise
-// it returns zero.
+// StatedSupply returns when the applicant really came, for example to bring missing documents. An officer can state
+// that time when recording the visit later, as part of a transition. If the entry has no such statement, the result is
+// the zero time.
 func (e *Entry) StatedSupply() time.Time {
 	if e.Kind != Moved && e.Kind != Stayed {
 		return time.Time{}
@@ -245,20 +278,23 @@ func (e *Entry) StatedSupply() time.Time {
 	return e.Gap.From
 }
 
-// OpensSuccessor reports whether the entry opens the successor of a transferred case.
+// OpensSuccessor reports whether the entry opens a case that continues a case transferred from another district.
 func (e *Entry) OpensSuccessor() bool {
 	return e.Opening != nil && e.Actor == Engine && e.Opening.Predecessor.Previous() != nil
 }
 
-// UndoesTransfer reports whether the entry reopens a transferred case whose successor was refused.
+// UndoesTransfer reports whether the entry reopens a transferred case, because the receiving district refused to open
+// the case that was to continue it.
 func (e *Entry) UndoesTransfer() bool { return e.Kind == Reopened && e.Actor == Engine }
 
-// RulesEdition is the edition of the rules in this package. Every entry records it.
+// RulesEdition is the current version of the engine's own decision logic, which is in package decider. Every entry
+// records the edition under which it was decided, so that an audit can repeat the decision.
 //
 // Once an edition is released, a change that would decide any command differently needs a new edition, and
-// [decider.DecideUnder] must keep the old one for audits. The stores then need a migration, which stops the older release.
+// [decider.DecideUnder] must keep the old behaviour for audits. The stores then need a schema migration, which keeps
+// the older release from running.
 const RulesEdition = 7
 
-// FirstRulesEdition is the edition of release 0.4.0. Lower ones were written by incompatible releases, and are never
-// decided.
+// FirstRulesEdition is the oldest [RulesEdition] that is supported, that of release 0.4.0. Lower editions were written
+// by incompatible releases, and their entries cannot be replayed.
 const FirstRulesEdition = 4

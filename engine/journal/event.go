@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Events that no procedure declares: the built-in commands, then the engine's own. Their
-// names are defined in package procedure, which reserves them.
+// Values of [Entry.Event] that are not declared by a procedure. The first group are built-in commands, and the second
+// group are used only by the engine. Package procedure defines and reserves the names.
 const (
 	EventOpen    = procedure.OpenEvent
 	EventClaim   = procedure.ClaimEvent
@@ -18,130 +18,140 @@ const (
 	EventForward = procedure.ForwardEvent
 	EventNote    = procedure.NoteEvent
 	EventResume  = procedure.ResumeEvent
-	// EventHandBack rejects a document that is not the one requested.
+	// EventHandBack rejects a document from the applicant because it is not the document that was requested.
 	EventHandBack = procedure.HandBackEvent
-	// EventTakeBack undoes the last move shortly after it was made.
+	// EventTakeBack undoes the last transition shortly after it was made.
 	EventTakeBack = procedure.TakeBackEvent
-	// EventErase erases the personal values whose commitments are in Command.Documents.
+	// EventErase erases the personal values whose commitments are in [decider.Command.Documents].
 	EventErase = procedure.EraseEvent
-	// EventAnswer answers the findings in Command.Questions.
+	// EventAnswer gives an explanation for the findings in [decider.Command.Questions].
 	EventAnswer = procedure.AnswerEvent
 
-	// EventChildEnded delivers the end of a child to its parent.
+	// EventChildEnded notifies a parent case that its child case has ended.
 	EventChildEnded = procedure.ChildEndedEvent
-	// EventParentEnded notifies a child that its parent has ended.
+	// EventParentEnded notifies a child case that its parent has ended or no longer needs it.
 	EventParentEnded = procedure.ParentEndedEvent
-	// EventChildNotified reports to a parent how a child reacted to its notification.
+	// EventChildNotified tells a parent case how a child case reacted to EventParentEnded.
 	EventChildNotified = procedure.ChildNotifiedEvent
-	// EventRecompute is the event of a Recomputed entry. It is not a command.
+	// EventRecompute is the event of a [Recomputed] entry. It is not a command.
 	EventRecompute = procedure.RecomputeEvent
 )
 
-// The events by which a case is supervised. Their names are not reserved: in a state that has a
-// move of the same name, that move is meant.
+// Built-in commands by which the head of a unit supervises a case, and officers respond. Their names are not reserved:
+// if the current state has a transition of the same name, the command makes that transition.
 const (
-	// EventRemind reminds the holder of their duty.
+	// EventRemind reminds the assignee to act on the case.
 	EventRemind = "send_reminder"
-	// EventAsk asks Command.Officer for an explanation, by default the holder.
+	// EventAsk asks the officer in [decider.Command.Officer] for an explanation. By default it asks the assignee.
 	EventAsk = "ask_explanation"
 	// EventExplain gives the explanation that the actor was asked for.
 	EventExplain = "give_explanation"
-	// EventAcceptAnswer accepts Command.Answer, an explanation or the answer to a finding.
+	// EventAcceptAnswer accepts the explanation, or the answer to a finding, that [decider.Command.Answer] identifies.
 	EventAcceptAnswer = "accept_answer"
-	// EventReturnAnswer returns Command.Answer, so that its question is open again.
+	// EventReturnAnswer rejects such an explanation or answer, so that it has to be given again.
 	EventReturnAnswer = "return_answer"
 )
 
-// EventRule makes or revokes the ruling in Command.Ruling. It is possible after the end of the case. Like
-// [EventRemind], it is no work on the case, and its name is not reserved.
+// EventRule is the built-in command that makes or revokes a [Ruling], a head's decision on who is responsible for a
+// delay. It is allowed after the case has ended, and does not count as work on the case. Like that of [EventRemind],
+// its name is not reserved.
 const EventRule = "rule"
 
-// The commands that manage requests are EventRequestAsk and the two below.
-// Each takes Command.Request and a reason, and writes one RequestChanged entry.
+// Built-in commands that change a request, which is a child case that asks another office for an opinion or for work.
+// Like [EventRequestAsk], each takes a [RequestChange] and a reason, and writes one [RequestChanged] entry.
 const (
 	// EventRequestExtend gives an open request a later due date.
 	EventRequestExtend = "request.extend"
-	// EventRequestRecall recalls an open request that the case does not require.
+	// EventRequestRecall cancels an open request, unless the case requires its answer.
 	EventRequestRecall = "request.recall"
 )
 
-// The deliveries by which a request follows its case. Their names cannot be those of moves.
+// Commands by which the engine passes a case's suspension or resumption on to a child case, or extends the child's due
+// date. A transition's name cannot contain a dot, so these names never conflict with a procedure's.
 const (
 	EventParentSuspended = "parent.suspended"
 	EventParentResumed   = "parent.resumed"
 	EventParentExtended  = "parent.extended"
 )
 
-// EventRequestAsk asks an office for its opinion, without a move of the procedure. The engine also records under it
-// that the case has gone back to wait for such an opinion.
+// EventRequestAsk is the built-in command that asks another office for its opinion, without a transition. The engine
+// also uses this event when it asks for an opinion by itself, or takes the case back to wait for an opinion.
 const EventRequestAsk = "request.ask"
 
-// EventExclude permanently bars Command.Officer from a confidential case, and releases the case if they
-// hold it. Whoever received or holds the case may do so. The exclusion passes on to the case's children
-// in the same district, with Parent as its actor. Like [EventRemind], the name is not reserved.
+// EventExclude is the built-in command that permanently bars an officer from a confidential case. If that officer has
+// the case, it goes back to the unit's queue. Whoever received the case or has it now may send the command. The
+// exclusion is passed on to the case's children in the same district, with [Parent] as its actor.
+//
+// The name is not reserved: if the current state has a transition of the same name, the command makes that transition.
 const EventExclude = "exclude_officer"
 
-// The events that request, confirm or decline a correction. No move can have a dot in its name, so
-// procedures remain free to call their own moves "void" or "confirm".
+// Built-in commands that request, confirm or decline the correction of a mistake. A transition's name cannot contain a
+// dot, so procedures remain free to call their own transitions "void" or "confirm".
 const (
-	// EventCorrect replaces values or documents that the case has, or adds optional ones that a move has omitted. With
-	// Command.Amounts, it replaces the latest extension of a timer.
+	// EventCorrect replaces values or documents of the case, or adds optional ones that a transition omitted. With
+	// [decider.Command.Amounts], it replaces the latest extension of a timer.
 	EventCorrect = "correction.replace"
 	// EventVoid ends a case that should never have been opened.
 	EventVoid = "correction.void"
 	// EventReopen restores a case that was ended by mistake.
 	EventReopen = "correction.reopen"
-	// EventReceivedEarlier records that the application or a supplement was received at Command.Stated, and so no later
-	// than it was entered. It replaces any time that was stated before.
+	// EventReceivedEarlier records that the application, or documents that were requested later, really arrived at
+	// [decider.Command.Stated]. That time cannot be after they were entered. It replaces any time that was stated
+	// before.
 	EventReceivedEarlier = "correction.received_earlier"
-	// EventConfirm carries out the correction in Case.Pending.
+	// EventConfirm carries out the correction that is waiting for confirmation.
 	EventConfirm = "correction.confirm"
-	// EventDecline drops the correction in Case.Pending. Whoever asked for it may do so too.
+	// EventDecline rejects the correction that is waiting for confirmation. The requester may also send it, to withdraw
+	// the request.
 	EventDecline = "correction.decline"
 )
 
-// The engine's commands that tell a relative of a reopening. Like the events of corrections, they cannot
-// be the name of a move.
+// Commands by which the engine notifies a case that its child or its parent was reopened. A transition's name cannot
+// contain a dot, so these names never conflict with a procedure's.
 const (
 	EventChildReopened  = "correction.child_reopened"
 	EventParentReopened = "correction.parent_reopened"
 )
 
-// EventFlag is the engine's command to write a [Flagged] entry. No procedure can declare a name with a dot.
+// EventFlag is the command by which the engine writes a [Flagged] entry. A transition's name cannot contain a dot, so
+// this name never conflicts with a procedure's.
 const EventFlag = "case.flag"
 
-// EventAdmit makes Command.Officer a reader of a confidential case. Any reader may do so. An auditor may
-// if no reader is left, or if the case is open and all are on leave.
+// EventAdmit is the built-in command that gives an officer access to a confidential case. Anybody who has access may
+// send it. An auditor may send it if nobody with access is left, or if the case is open and everybody with access is on
+// leave.
 //
-// The district's administrator appoints its own auditors, so one who was appointed after
-// the opening needs [ChannelCommandLine]. An auditor from another district acts as "district:id"; the caller
-// must have checked their post. Like [EventRemind], the name is not reserved.
+// A district's administrator appoints the district's own auditors, and could gain access that way. Such an auditor must
+// therefore use [ChannelCommandLine] if they were appointed after the case was opened. An auditor from another district
+// acts as "district:id", and the caller must have checked their post.
+//
+// The name is not reserved: if the current state has a transition of the same name, the command makes that transition.
 const EventAdmit = "admit_reader"
 
 const (
-	// EventTransfer passes a case to another district of the province.
+	// EventTransfer is the built-in command that ends a case and continues it in another district of the same province.
 	EventTransfer = "case.transfer"
-	// DistrictName is the key of the district that is to get the case.
+	// DistrictName is the name of the input of EventTransfer that holds the receiving district.
 	DistrictName = "district"
 )
 
-// IsCorrection reports whether an event asks for a correction or answers such a request.
+// IsCorrection reports whether event requests, confirms or declines a correction.
 func IsCorrection(event string) bool { return AsksForCorrection(event) || IsAnswerToRequest(event) }
 
-// ManagesRequest reports whether an event asks for, extends or recalls a request.
+// ManagesRequest reports whether event makes, extends or recalls a request to another office.
 func ManagesRequest(event string) bool {
 	return event == EventRequestAsk || event == EventRequestExtend || event == EventRequestRecall
 }
 
-// IsAnswerToRequest reports whether an event confirms or declines a requested correction.
+// IsAnswerToRequest reports whether event confirms or declines a requested correction.
 func IsAnswerToRequest(event string) bool { return event == EventConfirm || event == EventDecline }
 
-// AsksForCorrection reports whether an event requests one of the four kinds of correction.
+// AsksForCorrection reports whether event requests one of the four kinds of correction.
 func AsksForCorrection(event string) bool {
 	return event == EventCorrect || event == EventVoid || event == EventReopen || event == EventReceivedEarlier
 }
 
-// builtinTitles has the title of each built-in command, by event.
+// builtinTitles maps the event of each built-in command to the title that is shown to officers.
 var builtinTitles = map[string]i18n.Text{
 	EventClaim:           i18n.T("Claim"),
 	EventRelease:         i18n.T("Release"),
@@ -173,8 +183,10 @@ var builtinTitles = map[string]i18n.Text{
 	EventExclude:         i18n.T("Exclude an officer"),
 }
 
-// BuiltinEvents returns the events of all built-in commands, sorted.
+// BuiltinEvents returns the sorted names of the built-in commands, such as [EventClaim], which people can send without
+// a procedure declaring them.
 func BuiltinEvents() []string { return slices.Sorted(maps.Keys(builtinTitles)) }
 
-// BuiltinTitle returns the title of a built-in command, or a zero text for any other event.
+// BuiltinTitle returns the title under which a built-in command is shown to officers. It returns a zero text for any
+// other event.
 func BuiltinTitle(event string) i18n.Text { return builtinTitles[event] }

@@ -2,115 +2,119 @@ package journal
 
 import "slices"
 
-// Kind tells what an entry records. Only [Opened] and [Moved] enter a state.
+// Kind says what a journal entry records.
 type Kind string
 
 const (
-	// Opened records the opening move. It is always entry 1, and no other entry has this
-	// kind.
+	// Opened records the opening of the case. It is always entry 1, and no other entry has this kind.
 	Opened Kind = "opened"
-	// Moved records a move to a state, made by a person, the parent case or the engine. It
-	// ends a visit and either begins the next one or ends the case.
+	// Moved records a transition that takes the case into a state, which may be a final state.
 	Moved Kind = "moved"
-	// Stayed records a move without a destination. It begins no visit, and changes a timer
-	// only by an extension, a promise or a new date.
+	// Stayed records a transition without a destination, such as an extension. The case stays in its state.
 	Stayed Kind = "stayed"
-	// Claimed records that an officer of the holding unit took the case.
+	// Claimed records that an officer of the assigned unit took the case.
 	Claimed Kind = "claimed"
-	// Released returns a claimed case to its unit's pool.
+	// Released records that the case went back from an officer to the unit's queue.
 	Released Kind = "released"
-	// Assigned records that the head gave the case to an officer of the unit.
+	// Assigned records that the head of the unit gave the case to an officer.
 	Assigned Kind = "assigned"
-	// Forwarded hands the case to another unit within a visit. The same limit keeps running.
+	// Forwarded records that the case went to another unit within the same step. The step's timer keeps running.
 	Forwarded Kind = "forwarded"
-	// Transferred ends a case that another district is to continue. It enters no state.
+	// Transferred records that the case ended here, to be continued by another district. It enters no state.
 	Transferred Kind = "transferred"
-	// Noted records a remark. It moves nothing, but counts as an action on the case.
+	// Noted records a note. The case stays as it is, but the note counts as an action on the case.
 	Noted Kind = "noted"
-	// Suspended pauses all timers until the case is resumed.
+	// Suspended records that the case was suspended, which pauses all its timers until it is resumed.
 	Suspended Kind = "suspended"
-	// Resumed ends a suspension, by command or 1 microsecond after its limit.
+	// Resumed records the end of a suspension. A suspension ends by command, or 1 microsecond after its time limit.
 	Resumed Kind = "resumed"
-	// Supplied records that the last requested document has arrived. The wait is over, and the
-	// holder must make the move named in Event.
+	// Supplied records that the last of the documents requested from the applicant has arrived. The wait is over, and
+	// the assignee must make the transition named in Entry.Event.
 	Supplied Kind = "supplied"
-	// HandedBack records that a document was not the one requested. The wait continues, and this
-	// does not count as a second request.
+	// HandedBack records that a document was rejected because it was not the document requested. The wait for the
+	// applicant continues, and this does not count as a second request.
 	HandedBack Kind = "handed_back"
-	// ChildEnded records how a child case ended, at the time of the delivery.
+	// ChildEnded records how a child case ended. The entry has the time at which the parent was notified.
 	ChildEnded Kind = "child_ended"
-	// ChildReopened records that the ending of a child case was undone. The parent waits for it again.
+	// ChildReopened records that the ending of a child case was undone, so that the child is open again.
 	ChildReopened Kind = "child_reopened"
-	// Notified records in a child that its parent has ended or was reopened. In the parent it records which
-	// move the child then took, if any.
+	// Notified records in a child case that its parent has ended or was reopened, and in the parent how the child
+	// reacted.
 	Notified Kind = "told"
-	// RequestChanged records that a request was made, extended or recalled without a move. In a request, it records
-	// an extension by the parent, or a suspension or resumption that found nothing to change.
+	// RequestChanged records that a request to another office was made, extended or recalled without a transition. In
+	// the child case's own journal it records an extension by the parent, or a suspension or resumption by the parent
+	// that changed no timer.
 	RequestChanged Kind = "request_changed"
-	// NotTaken uses up an automatic move that fell due but could not be taken. See
-	// NotTakenReason.
+	// NotTaken records that an automatic transition fell due but could not be made. The same trigger does not fire it
+	// again. Entry.Deadline.Reason says why it failed.
 	NotTaken Kind = "not_taken"
-	// Warned records a warning before the due date, or a reminder while late.
+	// Warned records a timer's warning before the due date, or its reminder after the due date.
 	Warned Kind = "warned"
-	// Expired records that a timer ran out, 1 microsecond after its due time.
+	// Expired records that a timer ran out. It takes effect 1 microsecond after the due time.
 	Expired Kind = "expired"
-	// TargetMissed records that the district's tighter allowance ran out.
+	// TargetMissed records that the district's own target, which is earlier than the due date, has passed.
 	TargetMissed Kind = "target_missed"
-	// Flagged carries to subscribers a finding that time alone has produced. It is empty, and proves nothing.
+	// Flagged notifies subscribers of a finding that arose merely because time passed. The entry has no content, and is
+	// not evidence of anything.
 	Flagged Kind = "flagged"
-	// Retracted withdraws an Expired, Warned or TargetMissed entry that a corrected calendar or
-	// a late delivery of a child's end has refuted.
+	// Retracted records that an earlier expiry, warning or missed target no longer applies, for example because the
+	// calendar was corrected. It also happens when the news of a child case's end arrives late.
 	Retracted Kind = "lifted"
-	// RefusedByPolicy records that the loop policy refused a return. It is the
-	// only refusal that is journalled, once per pair of units and visit.
+	// RefusedByPolicy records that a return was refused because the case had been sent back too often between two
+	// units. No other refusal is recorded in the journal. It is recorded once for each pair of units while the case
+	// stays in its state.
 	RefusedByPolicy Kind = "refused_by_policy"
-	// Recomputed records new due dates under a corrected calendar. If the case had late work, it may follow
-	// the end of the case, and so may Lifted.
+	// Recomputed records new due dates under a corrected calendar. If any work on the case was late, it may follow the
+	// end of the case, and so may Retracted.
 	Recomputed Kind = "recomputed"
-	// Reorganised records that a change of the register gave the case another
-	// holder: an officer left or lost the role, or a unit was succeeded.
+	// Reorganised records that the case got another assignee because the district's organisation changed. For example,
+	// an officer left or lost the role, or a unit was replaced.
 	Reorganised Kind = "reorganised"
-	// Erased records that private values of the case were erased. Documents holds their
-	// names and commitments. It may follow the end of the case.
+	// Erased records that personal data of the case was erased. Entry.Documents holds the names and commitments of the
+	// erased values. It may follow the end of the case.
 	Erased Kind = "erased"
-	// Answered records the explanation of somebody whom a finding concerns. It may follow
-	// the end of the case.
+	// Answered records an explanation by somebody whom a finding concerns. It may follow the end of the case.
 	Answered Kind = "answered"
-	// Reminded records that a leader reminded the holder. Unlike Warned, a person sent it.
+	// Reminded records that the head of a unit sent the assignee a reminder. A timer's reminder is Warned instead.
 	Reminded Kind = "reminded"
-	// Asked records that a leader asked an officer for an explanation. It may follow the end of
-	// the case, and so may the three kinds below.
+	// Asked records that the head of a unit asked an officer for an explanation. It may follow the end of the case, and
+	// so may the three kinds below.
 	Asked Kind = "asked"
 	// Explained records the explanation that an officer was asked for.
 	Explained Kind = "explained"
-	// AnswerAccepted records that a leader accepted an Answered or an Explained. The finding stays.
+	// AnswerAccepted records that the head of a unit accepted an explanation or the answer to a finding. The finding is
+	// not removed.
 	AnswerAccepted Kind = "answer_accepted"
-	// AnswerReturned records that a leader wants a better one.
+	// AnswerReturned records that the head of a unit asked for a better explanation or answer.
 	AnswerReturned Kind = "answer_returned"
-	// Ruled records that a head has excused a past period or charged it to a unit, or has revoked such a ruling. It
+	// Ruled records that the head of a unit excused a past delay, charged it to a unit, or revoked such a ruling. It
 	// may follow the end of the case.
 	Ruled Kind = "ruled"
-	// Admitted makes an officer a reader of a confidential case.
+	// Admitted records that an officer was given access to a confidential case.
 	Admitted Kind = "admitted"
-	// Excluded closes a confidential case to an officer, and releases it if they held it.
+	// Excluded records that an officer was barred from a confidential case. If the officer had the case, it goes back
+	// to the unit's queue.
 	Excluded Kind = "excluded"
-	// TakenBack restores the case to what it was before its last move. Both entries stay in
-	// the journal.
+	// TakenBack records that the last transition was undone. The case is restored to what it was before, and both
+	// entries stay in the journal.
 	TakenBack Kind = "taken_back"
-	// CorrectionRequested records a correction that waits for a head. It changes nothing yet.
+	// CorrectionRequested records a correction that waits for confirmation by the head of a unit. It changes nothing
+	// yet.
 	CorrectionRequested Kind = "correction_requested"
-	// CorrectionDeclined records that the head declined that request, or its author withdrew it.
+	// CorrectionDeclined records that a requested correction was declined, or was withdrawn by its requester.
 	CorrectionDeclined Kind = "correction_declined"
-	// Corrected replaces values or documents. It may follow the end of the case.
+	// Corrected records that values, documents or timer extensions were corrected. It may follow the end of the case.
 	Corrected Kind = "corrected"
-	// Voided ends, as cancelled, a case that should never have been opened. It enters no state.
+	// Voided records that the case was cancelled because it should never have been opened. It enters no state.
 	Voided Kind = "voided"
-	// Reopened restores a case to what it was before its ending, or before it acted on a child's false ending.
+	// Reopened records that the case was restored to what it was before it ended, or before it acted on a child case's
+	// mistaken ending.
 	Reopened Kind = "reopened"
-	// ReceivedEarlier counts the timers from the stated receipt of the application, or of a supplement.
+	// ReceivedEarlier records a corrected time of receipt for the application, or for documents that were requested
+	// later. The timers then count from that time.
 	ReceivedEarlier Kind = "received_earlier"
-	// Migrated pins an open case to another version of its procedure. It enters no state, and is
-	// neither progress nor a handover.
+	// Migrated records that an open case moved to another version of its procedure. It enters no state, and counts
+	// neither as progress nor as a handover.
 	Migrated Kind = "migrated"
 )
 
@@ -128,9 +132,9 @@ func (k Kind) ChangesState() bool {
 	return k == Opened || k == Moved
 }
 
-// IsAnnotation reports whether entries of this kind refer to earlier entries and say
-// nothing about a holder's time or conduct. Among them only [TakenBack] changes the
-// state, the holder or a value.
+// IsAnnotation reports whether entries of this kind are about the case rather than work on it: for example an
+// explanation, a reminder, an erasure or a request for a correction. Such entries are not evidence of how an assignee
+// handled the case. Among them, only [TakenBack] changes the state, the assignee or a value.
 func (k Kind) IsAnnotation() bool {
 	switch k {
 	case Erased, Answered, Flagged, TakenBack, CorrectionRequested, CorrectionDeclined:
@@ -139,7 +143,8 @@ func (k Kind) IsAnnotation() bool {
 	return k.isSupervision()
 }
 
-// isSupervision reports whether entries of this kind record a built-in command of the group supervising.
+// isSupervision reports whether entries of this kind record the oversight of a case: reminders, explanations and their
+// review, decisions on who caused a delay, and changes to who may read a confidential case.
 func (k Kind) isSupervision() bool {
 	switch k {
 	case Reminded, Asked, Explained, AnswerAccepted, AnswerReturned, Ruled, Admitted, Excluded:
@@ -148,8 +153,8 @@ func (k Kind) isSupervision() bool {
 	return false
 }
 
-// IsCorrection reports whether entries of this kind request, decline or carry out a correction.
-// None of them is work on the case.
+// IsCorrection reports whether entries of this kind request, decline or carry out the correction of a mistake. Such
+// entries do not count as work on the case.
 func (k Kind) IsCorrection() bool {
 	switch k {
 	case CorrectionRequested, CorrectionDeclined, Corrected, Voided, Reopened, ReceivedEarlier:
@@ -158,5 +163,5 @@ func (k Kind) IsCorrection() bool {
 	return false
 }
 
-// IsKnown reports whether this release defines the kind.
+// IsKnown reports whether k is one of the kinds that this release defines.
 func (k Kind) IsKnown() bool { return slices.Contains(kinds[:], k) }

@@ -5,49 +5,51 @@ import (
 	"slices"
 )
 
-// Migration holds the fields that only a Migrated entry has. The entry also has one sla.Migrate for
-// every timer of the case.
+// Migration describes how a [Migrated] entry moves an open case to another version of its procedure. The entry's
+// TimerChanges also has one [sla.Migrate] change for every timer of the case.
 type Migration struct {
-	// From is the version that the case was on before.
+	// From is the old version.
 	From int
-	// Version is the new version. It and the next three fields replace those of the Opening.
+	// Version is the new version. It and the next three fields replace those of the [Opening].
 	Version int
-	// RulesHash is the hash of the new version's rules, to which the case is now pinned.
+	// RulesHash is the hash of the new version's rules, which the case follows from now on.
 	RulesHash string
-	// TextsHash is the hash of the new version's texts, as they read at the migration.
+	// TextsHash is the hash of the new version's titles and other texts at the time of the migration.
 	TextsHash string
-	// Tightened holds the district's shorter limits that apply to the case from now on.
+	// Tightened holds the time limits that the district has shortened, which apply to the case from now on.
 	Tightened []TightenedLimit
 
-	// By is as in MigrationInput.
+	// By is who migrated the case: an administrator's id, "district:id" for an administrator of another district, or ""
+	// for the operator.
 	By string
-	// NewWarnings names the timers whose warnings differ in the new version, and so are given afresh.
+	// NewWarnings names the timers whose warnings differ in the new version. Their warnings are given again.
 	NewWarnings []string
-	// ForReceipt means that the previous entry determined the time of receipt, and that this
-	// version was in force then. By is then the actor of that entry.
+	// ForReceipt reports that the engine migrated the case automatically, because another entry of the same decision
+	// set the time at which the application was received. Version is the version that was in force at that time, and By
+	// is the actor of that entry.
 	ForReceipt bool
 
-	// States is the map of the request.
+	// States says how the old version's states correspond to the new version's, as given in the command.
 	States StateMap
-	// Waived names, as the old version does, the steps that were ahead of the case, and that the new version
-	// removes, bypasses or gives to somebody else.
+	// Waived lists, by their old names, the steps that were still ahead of the case and that the new version removes,
+	// bypasses or gives to somebody else.
 	Waived []string
 }
 
-// StateMap tells a migration which states of the new version stand for those of the old one. It is sorted by From.
-// A state that it does not name keeps its name.
+// StateMap says which states are renamed or dropped when a case migrates to another version of its procedure. It is
+// sorted by From. A state that is not listed keeps its name.
 type StateMap []StateMapping
 
-// StateMapping gives a state its new name.
+// StateMapping renames or drops one state when a case migrates to another version of its procedure.
 type StateMapping struct {
 	// From is the name of the state in the old version.
 	From string
-	// To is its name in the new version. An empty To waives the step: the case may migrate although the new
-	// version removes the step, bypasses it, or gives it to somebody else.
+	// To is the name of the state in the new version. An empty To waives the step: the case may migrate although the
+	// new version removes the step, bypasses it, or gives it to somebody else.
 	To string
 }
 
-// NewStateMap returns the StateMap for a map from old names to new ones.
+// NewStateMap converts a map from old state names to new state names into a StateMap.
 func NewStateMap(states map[string]string) (m StateMap) {
 	for _, from := range slices.Sorted(maps.Keys(states)) {
 		m = append(m, StateMapping{from, states[from]})
@@ -55,8 +57,12 @@ func NewStateMap(states map[string]string) (m StateMap) {
 	return m
 }
 
-// Rename returns the name of an old state after the migration. A waived step whose name passes to another gets a name
-// that no procedure can have.
+// Rename returns the name that a state of the old procedure version has after a migration. A state that m does not
+// rename keeps its name.
+//
+// If a state is waived (mapped to "") and another state takes its name, the result has the prefix "~", which no real
+// state can have. For example, if m waives "review" and maps "check" to "review", then Rename("check") is "review" and
+// Rename("review") is "~review".
 func (m StateMap) Rename(name string) string {
 	i := slices.IndexFunc(m, func(x StateMapping) bool { return x.From == name })
 	if i < 0 {
@@ -73,8 +79,12 @@ func (m StateMap) Rename(name string) string {
 	return name
 }
 
-// Former is the inverse of Rename. A new state that has taken the name of an old one gets a name that no procedure
-// can have.
+// Former returns the name that a state of the new procedure version had before a migration. It is the inverse of
+// [StateMap.Rename].
+//
+// If a new state reuses the name of an old state that was renamed, the result has the prefix "~", which no real state
+// can have. For example, if m maps "check" to "review", then Former("review") is "check" and Former("check") is
+// "~check".
 func (m StateMap) Former(name string) string {
 	if i := slices.IndexFunc(m, func(x StateMapping) bool { return x.To == name }); i >= 0 {
 		return m[i].From
@@ -85,7 +95,9 @@ func (m StateMap) Former(name string) string {
 	return name
 }
 
-// Waived returns the old name of the step with a new name if the map waives that step, and otherwise "".
+// Waived looks up a step that the map waives, which means that a migrating case may skip it. It takes the name that
+// [StateMap.Rename] gives the step, and returns the step's name in the old procedure version. It returns "" if the step
+// is not waived.
 func (m StateMap) Waived(name string) string {
 	for _, x := range m {
 		if x.To == "" && m.Rename(x.From) == name {

@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Opening holds the fields that only the first entry of a journal has.
+// Opening holds the fields that only the first entry of a journal has: the case's identity, its procedure version, and
+// its links to other cases.
 type Opening struct {
 	// Case is the id of the case.
 	Case string
@@ -15,67 +16,76 @@ type Opening struct {
 	District string
 	// Procedure is the name of the procedure that the case runs.
 	Procedure string
-	// Version is the version of that procedure.
+	// Version is the version of the procedure.
 	Version int
-	// RulesHash is the hash of that version's rules. The case is pinned to it.
+	// RulesHash is the hash of that version's rules. The case follows exactly these rules unless it is migrated.
 	RulesHash string
-	// TextsHash is the hash of the version's titles and other texts, as they read at the opening.
+	// TextsHash is the hash of the version's titles and other texts at the time of the opening.
 	TextsHash string
 	// Applicant is a salted hash of the text that identifies the applicant, or zero if none was given.
 	Applicant Commitment
-	// Parent is the case that requested this one, or zero.
+	// Parent is the case that requested this case as its child, or zero.
 	Parent CaseRef
-	// Follows is the id of the earlier case that this one corrects, repeats or appeals, or "".
+	// Follows is the id of the earlier case that this case corrects, repeats or appeals, or "".
 	Follows string
-	// Similar holds the ids of the cases that resembled this one at its opening, and that it does not follow. Only the
-	// audit may read them: a resemblance must not affect a timer, a count or a finding. Never show them to an
-	// applicant, because they may be the cases of a namesake.
+	// Similar holds the ids of the cases that resembled this case when it was opened, but that it does not follow. Only
+	// an audit may use them: a resemblance must not affect a timer, a count or a finding. Never show them to an
+	// applicant, because they may belong to another person of the same name.
 	Similar []string
-	// Tightened holds the time limits that the district had shortened at the opening.
+	// Tightened holds the time limits that the district had shortened when the case was opened.
 	Tightened []TightenedLimit
-	// Predecessor is a snapshot of an earlier case, usually the one in Follows.
+	// Predecessor is a snapshot of an earlier case, usually the case in Follows.
 	Predecessor Predecessor
-	// Origin is set if the case continues the application of a transferred or voided one.
+	// Origin is set if the case continues the application of a case that was transferred or voided.
 	Origin Origin
-	// Key is the caller's own reference for the case, or "".
+	// Key is the caller's own reference for the case, such as an order number, or "".
 	Key string
-	// Askers holds the officers who asked for the case, if it is a request for an opinion; see [casefile.Case.Askers].
+	// Askers is set if the case is a request for an opinion. It lists the officers who asked, and who therefore may not
+	// answer.
 	Askers []string
-	// Limit is as in [casefile.Case].
+	// Limit is the time to answer that the parent has given this child case, or zero; see [ChildRequest.Limit].
 	Limit sla.Limit
-	// Balance is as in [casefile.Case].
+	// Balance is set if this child case does one of its parent's steps, and earlier visits have used part of that
+	// step's time. Limit is then only the time that remains, and Balance records the time allowed and the time used.
 	Balance sla.Balance
-	// AtDesk is as in [casefile.Case].
+	// AtDesk is set if the case asks for the opinion of an office that cannot receive the request, and says why. The
+	// parent's district then records the answer on that office's behalf.
 	AtDesk DeskReason
-	// AskedUnit is as in [casefile.Case].
+	// AskedUnit is the unit that was asked to do the work of one of the parent's states; see [ChildRequest]. It is ""
+	// for any other kind of case, and if the request named only a district.
 	AskedUnit string
-	// Lacks names the documents without which an officer has opened the case, sorted.
+	// Lacks names, in sorted order, the documents that were missing when an officer opened the case.
 	Lacks []string
 }
 
-// CaseRef refers to a case in a district. The zero value refers to none.
+// CaseRef identifies a case by its id and its district. The zero value refers to no case.
 type CaseRef struct {
 	Case     string
 	District string
 }
 
-// TightenedLimit is a limit that the district had shortened when the case was opened.
-// LimitIndex is its index in the procedure's list of limits.
+// TightenedLimit is a time limit that a district has made shorter than the procedure requires. It is recorded when a
+// case is opened or migrated. A timer or state can declare several alternative limits, and LimitIndex says which of
+// them is shortened.
 type TightenedLimit struct {
-	Name       string // timer or state
+	Name       string // the name of the timer or state
 	LimitIndex int
 	Limit      calendar.Limit
 }
 
-// Origin is what an application keeps in all its cases. It describes the first, and has no personal value.
+// Origin identifies the first case of an application that has had several cases, because it was transferred to another
+// district, or was voided (cancelled as a mistake) and entered again. Every later case carries the Origin, which
+// contains no personal data.
 type Origin struct {
 	CaseRef
-	// Number, Key and Service are those of the first case.
+	// Number is the first case's number, Key is the caller's own reference for it, and Service is the program that
+	// opened it, if any.
 	Number, Key, Service string
 	// Received is the time of receipt that the applicant was given.
 	Received time.Time
-	// WasLate reports that a case of the application was transferred after it had missed a due date.
+	// WasLate reports that an earlier case of the application was transferred after it had missed a due date.
 	WasLate bool
-	// HadOriginalDue reports that one was transferred with a first promise, too late to pass that on.
+	// HadOriginalDue reports that an earlier case was transferred so late that it remains responsible for the due date
+	// first given to the applicant. Reports then count that date for the earlier case; see [OriginalDue].
 	HadOriginalDue bool
 }

@@ -7,39 +7,51 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// OriginalDue is the earliest due date that a matter was ever given under one deadline. It is not the date that an
-// apology promises.
+// OriginalDue tracks the earliest due date that an application was ever given under one timer. It also records how that
+// date was postponed, for example by pauses and extensions. It carries over to a new case when the application is
+// transferred or filed again.
 type OriginalDue struct {
 	Timer string
 	Due   time.Time
-	// Postponements lead from Due to the last legal date without a gap.
+	// Postponements lists, in order, the changes that lead from Due to the most recent due date; see
+	// [OriginalDue.LegalDate].
 	Postponements []Postponement
-	// NextAttester, if set, vouches for the next legal date in place of whoever makes its entry.
+	// NextAttester, if set, becomes the AttestedBy of the next postponement. It is needed when the cause of a
+	// postponement is recorded before the new due date is known. Examples are an extension during a pause, and the
+	// ending of a case whose application continues in a new case.
 	NextAttester Attester
 }
 
-// Postponement is a move of the legal date to a later one.
+// Postponement records that a timer's due date moved to a later date, for example after a pause or an extension. To is
+// the new date. AttestedBy says who confirms the reason for it, such as the applicant or only the office itself.
 type Postponement struct {
-	// Entry moved the date. It is the opening for a deduction that was made in an earlier case.
+	// Entry is the sequence number of the entry that moved the date. It is 1 if the date moved in an earlier case.
 	Entry      int64
 	To         time.Time
 	AttestedBy Attester
-	// WaitDue and WaitEnded are set if the entry ended a wait for a date.
+	// WaitDue and WaitEnded are set if the entry ended a wait for a date, such as a public posting. They are when the
+	// wait was due to end, and when it did end.
 	WaitDue, WaitEnded time.Time
 }
 
-// Attester is on whose word a deduction rests.
+// Attester says on whose word a due date was postponed. It distinguishes the postponements that somebody else confirms
+// from those that rest only on the word of the office that gains the time.
 type Attester string
 
-// The vouchers.
+// The values of Attester, which says who confirms the reason for postponing a due date.
 const (
-	AttestedByApplicant     Attester = "applicant"      // in person, and not by the receipt's code, which the desk knows
-	AttestedByOtherDistrict Attester = "other_district" // by its answer
-	AttestedByProcedure     Attester = "procedure"      // for a wait that ended on its date, or a prompt transfer
-	AttestedByOffice        Attester = "office"         // for everything else
+	// AttestedByApplicant means that the applicant acted personally. Acting with the access code printed on the receipt
+	// does not count, because the office also knows that code.
+	AttestedByApplicant     Attester = "applicant"
+	AttestedByOtherDistrict Attester = "other_district" // another district answered a request
+	// AttestedByProcedure means that the procedure allows the time. Examples are a waiting period that ended on its
+	// date, and a prompt transfer to another district.
+	AttestedByProcedure Attester = "procedure"
+	AttestedByOffice    Attester = "office" // only the office itself, in all other situations
 )
 
-// LegalDate returns the last legal date that the deadline had.
+// LegalDate returns the timer's most recent due date: the date of the last postponement, or p.Due if the date was never
+// postponed.
 func (p *OriginalDue) LegalDate() time.Time {
 	if n := len(p.Postponements); n > 0 {
 		return p.Postponements[n-1].To
@@ -47,7 +59,11 @@ func (p *OriginalDue) LegalDate() time.Time {
 	return p.Due
 }
 
-// MoveDate records a legal date. An earlier one gives back the time of the latest deductions.
+// MoveDate updates p after the timer's due date has changed to move.To. A later date is appended to p.Postponements. An
+// earlier date shortens or removes the most recent postponements, and lowers p.Due if necessary.
+//
+// For example, suppose that the date was postponed from 5 June to 10 June and then to 15 June. Moving it to 12 June
+// leaves postponements to 10 and 12 June. Only the date of the second postponement changes; its other fields are kept.
 func (p *OriginalDue) MoveDate(move Postponement) {
 	p.Due = calendar.Earliest(p.Due, move.To)
 	to := move.To
@@ -63,8 +79,13 @@ func (p *OriginalDue) MoveDate(move Postponement) {
 	}
 }
 
-// GainsInPause reports whether an entry that leaves the deadline paused gives it more time, or ends one wait of
-// several.
+// GainsInPause reports whether an entry will postpone the due date of the timer that p tracks, which must be paused
+// after the entry. That is so if the entry gives the timer more time, as an extension or a new holiday does. It is also
+// so if the entry ends one wait while the timer stays paused for another.
+//
+// A paused timer has no due date, so the postponement appears only when the timer resumes. If only the office vouches
+// for the entry, the caller sets p.NextAttester. The postponement is then attributed to the office, and not to whoever
+// ends the pause.
 func (p *OriginalDue) GainsInPause(e *Entry) bool {
 	endsWait := e.Kind == Moved || e.Kind == Resumed
 	for i := range e.TimerChanges {

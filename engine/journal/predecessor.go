@@ -8,71 +8,81 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Predecessor is a snapshot of the earlier case that a new case follows, taken at the
-// opening. It lets a resubmitted case show its true age from its own journal. It is zero
-// if the earlier case ran another procedure, as before an appeal, unless it was voided.
-// A child case has only Excluded, which is that of its parent.
+// Predecessor is a snapshot of an earlier case, stored in the first entry of a new case that follows it. For example,
+// an applicant applies again after a refusal, or a case is voided (cancelled as a mistake) and entered again. With the
+// snapshot, the new case's own journal shows how old the application really is.
+//
+// There is no snapshot if the two cases run different procedures, as with an appeal, unless the new case replaces a
+// voided case. A child case uses only the field Excluded, which lists the officers who are barred from its parent.
 type Predecessor struct {
-	// Inferred means that nobody named the earlier case: it was found by its applicant. Only releases up to
+	// Inferred reports that nobody named the earlier case: the engine found it by its applicant. Only releases up to
 	// 0.6.0 made such links.
 	Inferred bool
-	// Namesake is the id of an earlier case that only had the applicant's name, and that the new case does not follow.
-	// Only release 0.4.0 recorded it.
+	// Namesake is the id of an earlier case that matched only by the applicant's name, and that the new case does not
+	// follow. Only release 0.4.0 recorded it.
 	Namesake string
-	// FirstOpened is when the first case of the chain was opened.
+	// FirstOpened is when the first of the linked cases was received.
 	FirstOpened time.Time
-	// Seq is the earlier case's last entry. The other fields describe the case after that
-	// entry.
+	// Seq is the sequence number of the earlier case's last entry. The other fields describe the case after that entry.
 	Seq int64
 
-	// Unit last held the earlier case at a time when it was not waiting.
+	// Unit is the last unit that had the earlier case while the case was not waiting.
 	Unit string
-	// Officer is who had the case in that unit, or "".
+	// Officer is the officer who had the case in Unit, or "".
 	Officer string
-	// Outcome tells how the earlier case ended. It is "" if that case is still open, unless it has issued its
-	// refusal, which counts as its end.
+	// Outcome says how the earlier case ended, or is "" if it is still open. A case that has issued its refusal counts
+	// as ended.
 	Outcome procedure.Outcome
-	// Ended is when it ended, or zero.
+	// Ended is when the earlier case ended, or zero.
 	Ended time.Time
-	// Since is when the run of the timer of Due started. It is zero if Due is, or if Receipt is set.
+	// Since is when the timer named Timer was last started. It is zero if Due is zero, or if ReceivedAt is set.
 	Since time.Time
-	// Due is the earliest due date among the timers that the end stopped, or zero if no timer was running.
+	// Due is the earliest due date among the timers that the ending stopped, or zero if no timer was running.
 	Due time.Time
-	// ReceivedAt is set if the earlier case was voided, and not as a duplicate. It is when that case
-	// was received. The new case counts from then, so that voiding does not extend the deadline.
+	// ReceivedAt is when the earlier case was received. It is set only if that case was voided, and not as a duplicate.
+	// The new case's timers count from this time, so that voiding a case does not extend its deadline.
 	ReceivedAt time.Time
-	// Excluded are the officers who were barred from the earlier case. They stay excluded.
-	// The list is never modified.
+	// Excluded lists the officers who were barred from the earlier case. They are barred from the new case too. The
+	// list is never modified.
 	Excluded []string
-	// Timer names the timer of Due.
+	// Timer is the name of the timer to which Due belongs.
 	Timer string
-	// EndedBy is who ended the earlier case, as in Entry.Actor, or who asked to void it.
+	// EndedBy is the actor who ended the earlier case, or who asked to void it.
 	EndedBy string
-	// Objections are those that stood in the earlier case, one for each office. The list is never modified.
+	// Objections lists the objections of other offices that were still in force in the earlier case, one for each
+	// office. The list is never modified.
 	Objections []Objection
-	// EarlierCases lists the earlier cases of the matter, the first one first. Voided cases are left out. The list is never
+	// EarlierCases lists the application's earlier cases, oldest first. Voided cases are left out. The list is never
 	// modified.
 	EarlierCases []EarlierCase
-	// OriginalDues are the first promises of the matter, which bind the new case too. The list is never modified.
+	// OriginalDues holds the application's original due dates, which apply to the new case too. The list is never
+	// modified.
 	OriginalDues []OriginalDue
 
-	// Stated and Timers are set only with Receipt. Stated is the time that counts as a
-	// stated receipt of the new case: the one stated for the voided case or, under another procedure, Receipt.
+	// Stated is a time of receipt that the new case treats as if an officer had stated it. If both cases run the same
+	// procedure, it is the time that an officer stated for the voided case, if any. Otherwise the new case cannot
+	// inherit the timers, and Stated equals ReceivedAt. Stated and Timers are set only if ReceivedAt is set.
 	Stated time.Time
-	// Timers are the timers of a voided case of the same procedure. Those that the void stopped are active again,
+	// Timers holds the timers of a voided case of the same procedure. The timers that voiding stopped are active again,
 	// and no longer paused. The list is never modified.
 	Timers []sla.Timer
-	// Stops counts, with Timers, the requests for documents and the suspensions of the voided case. One that
-	// had not ended at the void is left out, so that the replacement can repeat it. The list is never modified.
+	// Stops counts, by event, how often the voided case requested documents or was suspended. A request or suspension
+	// that was still in progress is left out, so that the new case can repeat it. Stops is set only with Timers, and is
+	// never modified.
 	Stops []Tally
-	// Visits, set with Timers, have used some of the allowances of the steps. The list is never modified.
+	// Visits lists the voided case's stays in its steps, whose time counts against the new case's time budgets. It is
+	// set only with Timers, and is never modified.
 	Visits []sla.StateVisit
-	// District is the district of the voided case. It is set whenever Receipt is.
+	// District is the district of the voided case. It is set whenever ReceivedAt is set.
 	District string
 }
 
-// OfNamesake returns what an opening records of an earlier case, with the given id, that was matched by name alone.
-// It omits whatever would move a timer, exclude an officer or hold an objection against the applicant.
+// OfNamesake exists so that an audit can check journals written by release 0.4.0. That release could link a new case to
+// an earlier case that matched only by the applicant's name. OfNamesake returns the reduced snapshot that was recorded
+// for such an earlier case, which has the given id.
+//
+// The two applicants may be different people, so the snapshot omits everything that would change a timer, bar an
+// officer or carry over an objection.
 func (p *Predecessor) OfNamesake(id string) Predecessor {
 	return Predecessor{
 		Inferred:    true,
@@ -90,7 +100,8 @@ func (p *Predecessor) OfNamesake(id string) Predecessor {
 	}
 }
 
-// InheritedTimer returns the named timer of a voided case, or nil.
+// InheritedTimer returns the named timer that the new case inherits from the voided case that it replaces. It returns
+// nil if there is no such timer.
 func (p *Predecessor) InheritedTimer(name string) *sla.Timer {
 	for i := range p.Timers {
 		if p.Timers[i].Name == name {
@@ -100,8 +111,9 @@ func (p *Predecessor) InheritedTimer(name string) *sla.Timer {
 	return nil
 }
 
-// DropUnlessTakenOver drops the receipt and the timers if a case that is opened at the given time is too late to
-// take them over.
+// DropUnlessTakenOver removes what a new case would inherit from a voided (cancelled) case, if the new case is opened
+// too long after the voiding; see [Predecessor.TakesOver]. It clears the time of receipt, the timers and the related
+// fields.
 func (p *Predecessor) DropUnlessTakenOver(cal *calendar.Calendar, opened time.Time) {
 	if p.TakesOver(cal, opened) {
 		return
@@ -115,31 +127,37 @@ func (p *Predecessor) DropUnlessTakenOver(cal *calendar.Calendar, opened time.Ti
 	p.District = ""
 }
 
-// followWithin is how long after a case is voided another one takes over its time of receipt.
+// followWithin is how soon after the end of a case a new case must be opened to count as its continuation; see
+// TakesOver and ContinuesGrant.
 var followWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
-// TakesOver reports whether a case that is opened at the given time counts from Receipt.
+// TakesOver reports whether a new case inherits the time of receipt (p.ReceivedAt) from the voided case that it
+// replaces. A voided case is one that was cancelled as a mistake. The new case must be opened within ten working days
+// of the voiding.
 func (p *Predecessor) TakesOver(cal *calendar.Calendar, opened time.Time) bool {
 	return !p.ReceivedAt.IsZero() && p.endedWithin(cal, followWithin, opened)
 }
 
-// ContinuesGrant reports whether a case that is opened at the given time follows one of the same procedure that was
-// granted at most ten working days before.
+// ContinuesGrant reports whether the earlier case was granted at most ten working days before the new case was opened.
+// An audit reports such openings, because an office could grant unfinished work and enter it again to get a new time
+// limit.
 func (p *Predecessor) ContinuesGrant(cal *calendar.Calendar, opened time.Time) bool {
 	return p.Outcome == procedure.Done && !p.Ended.IsZero() && p.endedWithin(cal, followWithin, opened)
 }
 
-// endedWithin reports whether a case that is opened at the given time follows the earlier case's end within a limit.
+// endedWithin reports whether the new case was opened within the given limit after the earlier case ended. The result
+// is also true if the calendar cannot compute when that limit runs out.
 func (p *Predecessor) endedWithin(cal *calendar.Calendar, limit calendar.Limit, opened time.Time) bool {
 	last, _, err := cal.Due(limit, p.Ended, nil)
 	if err != nil {
-		return true // a limit that the calendar cannot count has no due date to miss
+		return true
 	}
 	return !opened.After(last)
 }
 
-// Previous returns the case of which p is a snapshot, as the trail has it. It returns nil if that case is not in the
-// trail, as when it was voided or granted.
+// Previous returns the case that directly precedes the new case, which is the last element of p.EarlierCases. That list
+// holds only cases that left the application unresolved, for example by a refusal or a transfer. Previous returns nil
+// if the preceding case is not in the list, as when it was voided or granted.
 func (p *Predecessor) Previous() *EarlierCase {
 	if len(p.EarlierCases) == 0 || !LeavesUnresolved(p.Outcome) {
 		return nil
@@ -147,9 +165,11 @@ func (p *Predecessor) Previous() *EarlierCase {
 	return &p.EarlierCases[len(p.EarlierCases)-1]
 }
 
-// ForOtherDistrict returns the snapshot for an opening in another district, whose Follows stays "". Only the trail then
-// names the earlier case. What refers to the staff of the earlier district is left out. Objections stay, because
-// whoever decides the matter must know of them.
+// ForOtherDistrict returns a copy of p for a new case in another district, as after a transfer. The copy omits the
+// fields Unit, Officer and Excluded, which refer to the earlier district's staff. It keeps Objections, because whoever
+// decides the application must know of them.
+//
+// Such a case has an empty [Opening.Follows], so only EarlierCases identifies the earlier case.
 func (p *Predecessor) ForOtherDistrict() Predecessor {
 	shared := *p
 	shared.Unit = ""
@@ -158,41 +178,44 @@ func (p *Predecessor) ForOtherDistrict() Predecessor {
 	return shared
 }
 
-// Tally counts how often a state was entered or a move was made.
+// Tally counts how often a case entered the state, or made the transition, with the given Name.
 type Tally struct {
 	Name string
 	N    int64
 }
 
-// EarlierCase is one case in the trail of a matter: an application that was transferred, or ended and filed again. It
-// has no reason and no personal value, because it may be stored in another district.
+// EarlierCase describes a previous case of the same application: a case that was transferred to another district, or
+// that ended without success before the applicant applied again. It contains no reasons and no personal data, because
+// it may be stored in another district.
 type EarlierCase struct {
 	CaseRef
-	// Number is the case's number, as its receipt prints it.
+	// Number is the case's number, as printed on its receipt.
 	Number string
-	// Outcome and Ended tell how and when the case ended.
+	// Outcome and Ended say how and when the case ended.
 	Outcome procedure.Outcome
 	Ended   time.Time
-	// EndedBy is who ended the case, as in Entry.Actor.
+	// EndedBy is the actor who ended the case; see [Entry.Actor].
 	EndedBy string
-	// Unit and Officer last held the case at a time when it was not waiting. Officer may be "".
+	// Unit and Officer are the last assignee that had the case while it was not waiting. Officer may be "".
 	Unit, Officer string
-	// Since and Due are the start and the due date of their visit. Due is zero if the visit had no limit.
+	// Since and Due are the start and the due date of the step in which that assignee had the case. Due is zero if the
+	// step had no limit.
 	Since, Due time.Time
-	// HeldFrom and HeldUntil bound the part of that visit in which they last had the case without a break. They leave
-	// out the time of earlier holders, and any wait before the ending.
+	// HeldFrom and HeldUntil give the last unbroken period of that step in which the assignee had the case. The period
+	// excludes the time of earlier assignees, and any wait before the ending.
 	HeldFrom, HeldUntil time.Time
-	// Absences are the parts of that time in which the officer was on leave, or the post was vacant. They are recorded
-	// from rules edition 6.
+	// Absences lists the times between HeldFrom and HeldUntil in which the officer was on leave or the post was vacant.
+	// It is recorded from [RulesEdition] 6 on.
 	Absences []calendar.Pause
-	// IsRenewed reports that the opening of the next case brought a new file.
+	// IsRenewed reports that the next case was opened with at least one new file.
 	IsRenewed bool
 }
 
-// IsEndedByOfficer reports whether an officer recorded the ending.
+// IsEndedByOfficer reports whether an officer ended the case, rather than the applicant, the engine or a program.
 func (c *EarlierCase) IsEndedByOfficer() bool { return IsOfficer(c.EndedBy) }
 
-// LeavesUnresolved reports whether the applicant still lacks what they came for after a case has ended so.
+// LeavesUnresolved reports whether a case that ends with outcome leaves the applicant without what they applied for, so
+// that a later case may continue the same application.
 func LeavesUnresolved(outcome procedure.Outcome) bool {
 	switch outcome {
 	case procedure.Refused, procedure.Withdrawn, procedure.Lapsed, procedure.Transferred:
@@ -201,13 +224,14 @@ func LeavesUnresolved(outcome procedure.Outcome) bool {
 	return false
 }
 
-// Objection says which office objected to an earlier case, and when. It has no reason, which may be personal.
+// Objection records that another office, when asked for its opinion on an earlier case, objected. It omits the office's
+// reason, which may contain personal data.
 type Objection struct {
-	// ID is the id of the request that the office answered.
+	// ID is the id of the child case in which the office gave its opinion.
 	ID string
-	// Name is what the earlier case's procedure called the request.
+	// Name is the name that the earlier case's procedure gave to the request for the opinion.
 	Name string
-	// District and Unit were asked. Unit is "" if the request named none.
+	// District and Unit identify the office that was asked. Unit is "" if the request named no unit.
 	District, Unit string
 	// At is when the office objected.
 	At time.Time

@@ -2,32 +2,37 @@ package journal
 
 import "time"
 
-// Ruling is a head's decision about whose time a past period of a case was. It confirms an objective cause of delay, as
-// Decree 335/2025/NĐ-CP allows, or charges the period to a unit. It changes no due date and no holder.
+// Ruling is a decision by the head of a unit about who is responsible for a past period of a case's time. It either
+// excuses the period because the delay had an objective cause, as Decree 335/2025/NĐ-CP allows, or charges the period
+// to a unit. It changes neither a due date nor the assignee.
 type Ruling struct {
-	// From and To bound the period [From, To).
+	// From and To give the period [From, To).
 	From, To time.Time
-	// HeldBy, if set, selects only the time for which that officer held the case.
+	// HeldBy, if set, limits the ruling to the time in which that officer had the case.
 	HeldBy string
-	// Charge is the id of the unit that gets the time. If it is "", the time is excused.
+	// Charge is the id of the unit to which the time is charged. If it is "", the time is excused.
 	Charge string
-	// Revokes is the sequence number of the ruling that this one revokes. The other fields are then zero.
+	// Revokes is set to revoke an earlier ruling, and is the sequence number of its entry. The other fields are then
+	// zero.
 	Revokes int64
 }
 
-// HasTerms reports whether a ruling has anything but Revokes.
+// HasTerms reports whether any field of r other than Revokes is set. A ruling that revokes another ruling must not set
+// those fields.
 func (r *Ruling) HasTerms() bool {
 	return !r.From.IsZero() || !r.To.IsZero() || r.HeldBy != "" || r.Charge != ""
 }
 
-// Question asks the people whom a finding concerns to explain it. Cites holds the sequence numbers
-// of the entries that prove it.
+// Question identifies a finding (a suspicious pattern in a case's journal, such as a long delay) that the people
+// concerned are asked to explain. Indicator names the rule that detected the pattern. Evidence holds the sequence
+// numbers of the entries that show it.
 type Question struct {
 	Indicator string
 	Evidence  []int64
-	// Parties are the units that may answer, with the officer if one is known.
+	// Parties lists the units that may answer, each with its officer if the officer is known.
 	Parties []Assignee
 }
 
-// Reader is an officer who may read a confidential case while they keep a role in a unit or in its successor.
+// Reader is an officer who may read a confidential case. Access lasts while Officer has Role in Unit, or in a unit that
+// has replaced Unit.
 type Reader struct{ Officer, Role, Unit string }

@@ -6,81 +6,92 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// DeadlineEvent describes a due date, target or warning that passed or was lifted.
+// DeadlineEvent identifies the deadline that an entry concerns: a timer's due date, the district's own earlier target,
+// or a warning. A timer can start several times, and Run says which start is meant, counted from 1.
 type DeadlineEvent struct {
-	// Timer is a declared timer's name or sla.Step. For an automatic move it is the timer
-	// whose expiry triggered the move, or "".
+	// Timer is the name of a timer that the procedure declares, or [sla.StepTimer]. For an automatic transition, it is
+	// the timer that triggered the transition, or "".
 	Timer string
 	Run   int
-	// Due is the deadline that passed. For Warned it is the due date that the warning is about.
+	// Due is the deadline that passed. In a Warned entry, it is the due date that the warning is about.
 	Due time.Time
-	// WarningIndex is the warning's index in the procedure's list.
+	// WarningIndex is the index of the warning in the list that the procedure declares.
 	WarningIndex int
-	// Class is set for expiries and warnings, and Reason for NotTaken.
+	// Class is set in Expired and Warned entries, and Reason is set in NotTaken entries.
 	Class  DeadlineClass
 	Reason NotTakenReason
-	// Retracts is the sequence number of the entry that a Lifted withdraws.
+	// Retracts is set in a Retracted entry. It is the sequence number of the entry that no longer applies.
 	Retracts int64
 }
 
-// DeadlineClass tells what an expiry or a warning means.
+// DeadlineClass says what a timer's expiry or warning means.
 type DeadlineClass string
 
 const (
-	// Overdue means that an office is late. The entry names the holder at that time.
+	// Overdue means that the office has missed a due date. The entry names the assignee at that time.
 	Overdue DeadlineClass = "overdue"
-	// WaitOver means that a wait or a period ran out. Nobody is late.
+	// WaitOver means that the time limit of a wait has passed, or that of a timer which only measures a period. Nobody
+	// is late.
 	WaitOver DeadlineClass = "wait_over"
 	// AdvanceWarning is a warning before the due date.
 	AdvanceWarning DeadlineClass = "ahead"
-	// Reminder is a warning while the case is late, given once for each due date in force.
+	// Reminder is a warning after the due date. Each reminder is given once for each due date in force.
 	Reminder DeadlineClass = "reminder"
-	// PromiseAhead is a warning before the date that an apology has promised.
+	// PromiseAhead is a warning before the new date that was promised in an apology for lateness.
 	PromiseAhead DeadlineClass = "promise_ahead"
-	// PromiseBroken means that the promised date has passed. Lateness is still counted from the due date.
+	// PromiseBroken means that the date promised in an apology has passed. Lateness is still counted from the due date.
 	PromiseBroken DeadlineClass = "promise_broken"
 )
 
-// NotTakenReason tells why an automatic move was not taken.
+// NotTakenReason says why an automatic transition could not be made when it fell due.
 type NotTakenReason string
 
 const (
-	// GuardFalse means that the move's guard was false.
+	// GuardFalse means that the transition's guard (its condition) was false, or that the transition was refused for a
+	// reason not listed below.
 	GuardFalse NotTakenReason = "guard"
 	// GuardFailed means that a guard could not be evaluated.
 	GuardFailed NotTakenReason = "guard_error"
-	// Unbound means that no unit was bound to the role that would hold the case.
+	// Unbound means that the district had given no unit the role that would get the case.
 	Unbound NotTakenReason = "unbound"
-	// Vacant means that a timeout would have ended a child case that no officer could
-	// answer.
+	// Vacant means that a timeout would have ended a child case, although no officer had been able to answer it.
 	Vacant NotTakenReason = "vacant"
-	// Unasked means that silence would have ended an opinion which the office's district had not taken.
+	// Unasked means that a timeout would have ended a request for an opinion, although the office's district had not
+	// accepted the request.
 	Unasked NotTakenReason = "unasked"
 )
 
-// Suspension describes a suspended case. It ends at Due at the latest, or lasts until
-// somebody resumes if Limit is zero. By lists who may resume, as in procedure.Move.By.
+// Suspension describes a period during which all of a case's timers are paused.
+//
+// It began at Since. Limit is its longest duration, or zero if it lasts until somebody resumes the case. Due is when
+// Limit runs out, after which the case resumes automatically. A child case whose parent is suspended too waits for the
+// parent.
+//
+// By lists who may resume the case, in the form of [procedure.Transition.By].
 type Suspension struct {
-	Event string // the move that suspended the case
+	Event string // the transition that suspended the case
 	Limit sla.Limit
 	Due   time.Time
 	Since time.Time
 	By    []string
 }
 
-// Gap is a period in which the timers of a case count although the journal showed no holder: from a
-// false ending to the reopening, or from a receipt on paper to the entry that records it.
+// Gap is a past period that counts against a case's timers, although the journal did not show the case as being worked
+// on at the time. One example is the time from a mistaken ending until the case was reopened. Another is the time from
+// receiving an application on paper until it was entered.
 type Gap struct {
 	From, To time.Time
-	// Assignee is charged with the time. It is zero if the gap charges nobody, as for a backlog.
+	// Assignee is who is charged with the time. It is zero if nobody is charged, as for a backlog of cases received
+	// before the district adopted the procedure.
 	Assignee Assignee
-	// Wait is a procedure.WaitsFor, WaitSuspended or WaitParent, or "" if the holder owed work.
+	// Wait says what the case was waiting for: a [procedure.WaitsFor], [WaitSuspended] or [WaitParent]. It is "" if the
+	// assignee should have been working on the case.
 	Wait string
 }
 
-// WaitSuspended is the value of Status.Wait and Gap.Wait while a case is suspended.
+// WaitSuspended is the value of [casefile.Status.Wait] and [Gap.Wait] while a case is suspended.
 const WaitSuspended = "suspended"
 
-// WaitParent is the value of Gap.Wait for the time in which a child case was closed
-// because its parent had ended by mistake.
+// WaitParent is the value of [Gap.Wait] for the time in which a child case was closed because its parent had ended by
+// mistake.
 const WaitParent = "parent"

@@ -8,41 +8,44 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Breakdown is the time of one case.
+// Breakdown shows where the time of one case went: who had the case when, which steps took longer than allowed, and who
+// caused any delay. Create one with [Of]. All durations are in working time.
 type Breakdown struct {
-	// Spans cover the time from receipt to result, or to the end of the history, without gap or overlap.
+	// Spans divides the case's time into consecutive intervals, with no gaps or overlaps. They run from when the
+	// application was received to the result, or to the end of the history if the case is not yet resolved.
 	Spans []Span
-	// Visits are those of the case and of the cases that it replaces, in order. They include any after the result.
+	// Visits lists each stay in a state, in order, including those after the result and those of any voided cases that
+	// this case replaces.
 	Visits []*StateVisit
-	// Rows are in the order in which they began.
+	// Rows totals the spans for each step or wait, in the order in which they began.
 	Rows []*Row
-	// Requests are those of the case and of the cases that it replaces, in the order in which they were made.
+	// Requests lists the child cases opened by this case and by any voided cases that it replaces, oldest first.
 	Requests []*Request
 
-	// Missed are the time limits of the whole case that ran out, the earliest first.
+	// Missed lists the time limits of the whole case that expired, earliest first.
 	Missed []sla.Miss
-	// Lateness is the time for which those limits ran beyond their due dates. It can be 0 in a late case, as on the
-	// evening of the due date.
+	// Lateness is how long the limits in Missed ran past their due dates. It can be 0 for a late case, as on the
+	// evening of the due date, when no working time has passed yet.
 	Lateness time.Duration
-	// Shares divide the lateness, the largest first. A punctual case has none.
+	// Shares lists how much of the delay each party caused, largest first. It is empty if the case is on time.
 	Shares []Share
 
-	// IsIncomplete reports that the journal of a request or of a replaced case could not be read, so that some excess
-	// may be missing.
+	// IsIncomplete is true if the journal of an awaited request or of a replaced case could not be read. Some overrun
+	// may then be missing.
 	IsIncomplete bool
 
 	history *history.History
 	until   time.Time
-	// lacksReplaced reports that the journal of a replaced case could not be read.
+	// lacksReplaced is true if the journal of a replaced case could not be read.
 	lacksReplaced bool
 }
 
-// Of returns the account of a case at the end of its history. The history should have its relatives; see
-// [history.Link]. Without them the account is incomplete.
+// Of computes the time breakdown of a case as of the end of its history h. Call [history.Link] first to load the case's
+// child cases and any voided case that it replaces; otherwise the breakdown may be incomplete.
 func Of(h *history.History) *Breakdown { return until(h, h.Until) }
 
-// until returns the account of a case as far as an instant, which is not after the end of its history. The
-// corrections and rulings of the whole history apply.
+// until computes the time breakdown of a case up to the given end time, which must not be after h.Until. Later entries
+// still apply if they correct the past, such as a unit head's decision to excuse a delay.
 func until(h *history.History, end time.Time) *Breakdown {
 	a := &Breakdown{history: h, until: end}
 
@@ -54,10 +57,10 @@ func until(h *history.History, end time.Time) *Breakdown {
 	return a
 }
 
-// IsLate reports whether a time limit of the whole case ran out.
+// IsLate reports whether the case as a whole, as opposed to a single step, has missed a due date.
 func (a *Breakdown) IsLate() bool { return len(a.Missed) > 0 }
 
-// Overrun returns the excess of all rows together.
+// Overrun returns the total time by which the case's steps and waits exceeded their time budgets.
 func (a *Breakdown) Overrun() (sum time.Duration) {
 	for _, row := range a.Rows {
 		sum += row.Overrun
@@ -65,13 +68,14 @@ func (a *Breakdown) Overrun() (sum time.Duration) {
 	return sum
 }
 
-// IsOwn reports whether a party is a unit or an officer of the case's district, or of the district that continues it,
-// and was not charged through a request.
+// IsOwn reports whether p is a unit or an officer of the case's own district, or of the district into which that
+// district was merged. It returns false if p is charged for time spent on a child case rather than on this case.
 func (a *Breakdown) IsOwn(p Party) bool {
 	return p.Unit != "" && p.Request == "" && !a.isOtherDistrict(p.District)
 }
 
-// isOtherDistrict reports whether a district is named, and is neither the case's nor the one that continues it.
+// isOtherDistrict reports whether district is neither the case's own district nor the district into which that district
+// was merged. It returns false for "".
 func (a *Breakdown) isOtherDistrict(district string) bool {
 	h := a.history
 	at := h.Until
@@ -81,11 +85,11 @@ func (a *Breakdown) isOtherDistrict(district string) bool {
 	return district != "" && district != h.Case.District && district != h.DistrictAt(at)
 }
 
-// whole drops the fraction of a second. That also hides the tick by which an expiry follows its due date, and the
-// effect of a register record its instant.
+// whole truncates t to a whole second. This also removes the [calendar.Tick] by which a timer expires after its due
+// date, and by which a configuration change takes effect after its timestamp.
 func whole(t time.Time) time.Time { return t.Truncate(time.Second) }
 
-// running returns the working time in [from, to) outside some pauses.
+// running returns the working time in [from, to), excluding pauses. All times are first truncated to whole seconds.
 func running(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
 	sum := cal.Between(whole(from), whole(to))
 	for _, pause := range pauses {

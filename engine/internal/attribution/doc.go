@@ -1,21 +1,25 @@
-// Package attribution says whose time a case took. [Of] turns the history of a case, with those of its requests and of any
-// case that it replaces, into an [Account]. Every page, picture, finding and report only filters and adds accounts, so
-// they all give a party the same hours.
+// Package attribution works out where the time of a case went, and who caused any delay. The code for pages, findings,
+// reports, stored summaries and audits all calls [Of] to get a case's [Breakdown], so they agree on how many hours each
+// officer or unit took.
 //
-//	a := account.Of(h)
-//	for _, share := range a.Shares {
+//	b := attribution.Of(h)
+//	for _, share := range b.Shares {
 //		fmt.Println(share.Party.Unit, share.Party.Officer, share.Time)
 //	}
 //
-// An account is made in four stages, each of which a leader can check by hand:
+// A breakdown is computed in four stages, each simple enough to check by hand:
 //
-//  1. The time from receipt to result is divided into spans. Each has a step, a [Reason] and at most one [Party].
-//  2. The spans of a step add up in its [Row]. The time used beyond the row's allowance is its excess, which is charged
-//     to the parties of the row.
-//  3. A wait for requests takes its excess from the accounts of those requests.
-//  4. If the case is late, the charges are its shares of the lateness.
+//  1. The time from receiving the application to the result is divided into intervals. Each [Span] has a step, a
+//     [Reason] and at most one responsible [Party].
+//  2. The spans of a step are totalled in a [Row]. Time used beyond the row's time budget is an overrun, which is
+//     charged to the row's parties.
+//  3. A wait for requests (child cases sent to other offices) takes its overrun from the breakdowns of those requests.
+//  4. If the case is late, each party's charges become its [Share] of the delay.
 //
-// All durations are working time in whole seconds, so that the parts of an amount add up to it exactly.
+// A unit head can make a ruling, which excuses a period or charges it to a unit. Rulings are applied in stage 1.
 //
-// The package reads nothing and judges nobody. Package finding decides which shares deserve a question.
+// All durations are working time in whole seconds, so that the parts of an amount add up exactly.
+//
+// The package does no I/O. It also does not decide whether a share is large enough to investigate; package finding does
+// that.
 package attribution

@@ -7,14 +7,23 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// extension records the time that a visit was allowed until the case was extended.
+// extension records that a time limit was extended during one visit to a state, and how much time the visit was allowed
+// before that. [Breakdown.keepOverrun] needs this, so that an extension does not erase an existing delay.
 type extension struct {
 	at            time.Time
 	allowedBefore time.Duration
 }
 
-// keepOverrun lowers the allowance of a row, so that an extension after the applicant's due date covers only later time.
-// The case stays late, and its lateness would otherwise pass from those who caused it to the procedure.
+// keepOverrun stops an extension from erasing a step's overrun (time over budget) if the case was already late when the
+// extension was granted. Otherwise the case would remain late, but those who caused the delay would no longer be
+// charged.
+//
+// For each such extension, keepOverrun adds up the overrun that the step had by then. It then lowers row.Allowed, the
+// step's time budget, so that this overrun is kept. The row totals the step's time, and the second argument lists the
+// rows of the preceding steps.
+//
+// For example, a step with a budget of 8 hours has used 12 when it is extended to 16, and it finishes after 14.
+// keepOverrun sets the budget to 10 hours, which keeps the overrun at 4.
 func (a *Breakdown) keepOverrun(row *Row, earlier []*Row) {
 	visit := row.Spans[len(row.Spans)-1].Visit
 	if visit == nil || visit.total == nil || row.Allowed == 0 {
@@ -46,8 +55,11 @@ func (a *Breakdown) keepOverrun(row *Row, earlier []*Row) {
 	}
 }
 
-// budgetUnder returns what a row was allowed under a past limit of the total. It reports false if the extension of
-// that limit did not concern the row.
+// budgetUnder returns the time budget that a step had before the case's time limit was extended. It returns false if
+// the extension did not affect the step.
+//
+// The limit argument is the case's limit before the extension. The row totals the step's time, and the last argument
+// lists the rows of the preceding steps.
 func (a *Breakdown) budgetUnder(limit *sla.PastLimit, row *Row, earlier []*Row) (time.Duration, bool) {
 	if last := row.Spans[len(row.Spans)-1]; row.getsRest {
 		return a.restOfTotal(limit.Timer(), last, earlier), last.To.After(limit.Due)
@@ -63,7 +75,7 @@ func (a *Breakdown) budgetUnder(limit *sla.PastLimit, row *Row, earlier []*Row) 
 	return 0, false
 }
 
-// usedUntil returns the time of a row before an instant.
+// usedUntil returns how much working time the row's step had used by the given time.
 func (a *Breakdown) usedUntil(row *Row, at time.Time) (used time.Duration) {
 	for _, span := range row.Spans {
 		used += running(a.history.Calendar, span.From, calendar.Earliest(span.To, at), nil)

@@ -9,31 +9,36 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Whole is one whole case or step in [Amounts]. Fractions are counted in millionths, so that sums are exact and do not
-// depend on their order.
+// Whole represents one whole case or step in the fractional fields of [Amounts]. Fractions are stored as integer
+// millionths, so that sums are exact and independent of order.
 const Whole = 1_000_000
 
-// Figure is one line of what cases add to the sums of a period. There are three kinds:
+// Figure is one line of the delay statistics that reports add up across cases. An overrun is time used beyond a step's
+// time budget. What a line describes depends on which of Step and Party are set:
 //
-//   - The line of the case has no step and no party. Count is its number of cases that are compared between
-//     districts, and Over their lateness without the shares that are excused, outside or another district's.
-//   - The line of a step has no party. Count is the cases that went through the step, Over those with an excess there,
-//     and Excess that excess.
-//   - The line of a party has its charges in Excess, with officers merged into their units. For a unit in a step, Count
-//     is the rows to which it was party, and Over the sum of its fractions of their excess. A gap has no step.
+//   - With neither set, it describes whole cases. Count is the number of cases included in comparisons between
+//     districts. Over counts the late cases, but only by the fraction of each delay that the district itself caused and
+//     that was not excused.
+//   - With only Step set, it describes that step. Count is the number of cases that went through it, Over counts those
+//     with an overrun there, and Overrun is the total overrun.
+//   - With Party set, it describes that party's time in the step. Officers are merged into their units, and Step is ""
+//     for time outside any step. Overrun is the time charged to the party. For a unit, Count is how often it worked on
+//     the step, counted once per [Row]. Over adds up the unit's fraction of each row's overrun.
 type Figure struct {
 	Step  string
 	Party Party
 	Amounts
 }
 
-// Amounts are the numbers of a [Figure].
+// Amounts holds the counts and times of one line of the delay statistics. Their meaning depends on the line; see
+// [Figure].
 type Amounts struct {
 	Count int64
-	// Over and Excused are in millionths; see [Whole].
+	// Over counts the late cases or steps. Over and Excused can include fractions, so they are in millionths; see
+	// [Whole].
 	Over int64
-	// Excused is the excused and outside shares of late cases, and Refused counts the refused and withdrawn cases. Only
-	// the line of the case has them.
+	// Excused sums the fractions of late cases' delay that were excused or caused by an outside body. Refused counts
+	// the refused, withdrawn and transferred cases. Both are set only in a Figure that describes whole cases.
 	Excused, Refused int64
 	Overrun          time.Duration
 }
@@ -49,15 +54,19 @@ func (a Amounts) Plus(b Amounts) Amounts {
 	}
 }
 
-// countedAdviceEdition is the first rules edition whose advisory requests count in sums. Before it, an asker could give
-// a date that no office could meet.
+// countedAdviceEdition is the first version of the engine's rules under which optional requests for another office's
+// opinion count in statistics. Under earlier versions, the officer who asked could set a due date that no office could
+// meet.
 const countedAdviceEdition = 6
 
-// CountsOn returns the day on which the case counts in sums: that of the first due date that it missed, or else that of
-// its result or ending. Leaving a late case open therefore hides nothing. It is 0 for a case that does not count yet.
+// CountsOn returns the day under which the case appears in statistics. For a late case, this is the first due date that
+// it missed, so that leaving the case open cannot hide the delay. Otherwise it is the day of the result or ending.
+//
+// It returns 0 if the case is still in progress and on time. It also returns 0 for a request for an optional opinion
+// that was opened under old rules, which let the asker set an impossible due date.
 func (a *Breakdown) CountsOn() calendar.Date {
 	h := a.history
-	isAdvisory := h.Machine != nil && h.Machine.IsAdvisory() // an observed case has no machine
+	isAdvisory := h.Machine != nil && h.Machine.IsAdvisory() // a case read from another system's log has no machine
 	switch {
 	case isAdvisory && h.Entries[0].Rules < countedAdviceEdition:
 		return 0
@@ -69,8 +78,11 @@ func (a *Breakdown) CountsOn() calendar.Date {
 	return 0
 }
 
-// IsInRate reports whether the case counts in the on-time rate by now. Only an application with a due date does, because
-// many quick requests would make any rate look good. Sending a case elsewhere in time earns nothing either.
+// IsInRate reports whether the case is included in the on-time rate. It must be an application that had a due date and
+// is now either late or resolved.
+//
+// Requests between offices are excluded, because many quick answers would inflate the rate. A case that was transferred
+// elsewhere before its due date is also excluded.
 func (a *Breakdown) IsInRate() bool {
 	c := a.history.Case
 	if !c.CountsAsApplication() || a.CountsOn() == 0 {
@@ -80,9 +92,11 @@ func (a *Breakdown) IsInRate() bool {
 	return a.IsLate() || (hadDueDate && c.Outcome != procedure.Transferred)
 }
 
-// Figures returns what the case adds to the sums of the day of [Account.CountsOn]. It leaves out the waits for
-// requests, which count in their own accounts, and any excess that [Account.ReportedRows] drops. The caller must leave
-// out a confidential case, and a voided one that counts in no figure.
+// Figures returns the case's contribution to the delay statistics for the day given by [Breakdown.CountsOn]. It is
+// based on [Breakdown.ReportedRows], but omits waits for requests (child cases), because each request has figures of
+// its own.
+//
+// The caller must skip confidential cases, and voided cases that are excluded from statistics.
 func (a *Breakdown) Figures() []Figure {
 	var all figures
 	if a.isCompared() {
@@ -98,9 +112,10 @@ func (a *Breakdown) Figures() []Figure {
 	return all
 }
 
-// ReportedRows returns the rows as reports add them up: with only the excess that contributed to a missed due date,
-// either the case's own or that of a request for which the case waited. For example, if signing takes 3 hours longer
-// than allowed but the result is on time, the row for signing has no excess and no charges. a.Rows is not modified.
+// ReportedRows returns a.Rows as reports use them: each row keeps only the overrun (time over budget) that contributed
+// to a missed due date, either the case's own or that of a child case for which it waited. For example, if signing
+// takes 3 hours longer than allowed but the result is on time, the row for signing has no overrun and no charges.
+// a.Rows is not modified.
 func (a *Breakdown) ReportedRows() []*Row {
 	rows := slices.Clone(a.Rows)
 	for i, row := range rows {
@@ -116,7 +131,8 @@ func (a *Breakdown) ReportedRows() []*Row {
 	return rows
 }
 
-// chargesOfLateRequests returns the charges of a wait that came through requests which missed their own due dates.
+// chargesOfLateRequests returns the elements of r.Charges that come from late requests. A request is a child case, and
+// is late if it missed its own due date. The result is nil unless r is a row in which the case waited for requests.
 func (r *Row) chargesOfLateRequests() (late Charges) {
 	for _, charge := range r.Charges {
 		isLateSource := func(request *Request) bool {
@@ -129,8 +145,11 @@ func (r *Row) chargesOfLateRequests() (late Charges) {
 	return late
 }
 
-// isCompared reports whether the case counts in the comparison of districts: it is an application or a request from
-// another district, and was not taken over from paper.
+// isCompared reports whether the case is included in the statistics that compare districts. Two kinds of case are
+// excluded:
+//
+//   - An internal request: a child case whose parent is in the same district, or in a district that was merged into it.
+//   - A backlog case, which began on paper before the district adopted the procedure.
 func (a *Breakdown) isCompared() bool {
 	h := a.history
 	asker := h.Case.Parent.District
@@ -141,11 +160,16 @@ func (a *Breakdown) isCompared() bool {
 	return !isOwnRequest && !isBacklog
 }
 
-// caseAmounts returns the amounts of the line of the case.
+// caseAmounts returns the statistics for the case as a whole, as opposed to those for one of its steps. Refused is 1 if
+// the case was refused, withdrawn or transferred.
+//
+// For a late case, Excused is the fraction of the delay that a head excused or an outside body caused. Over is the
+// fraction that remains after also subtracting other districts' delay. Both are in millionths.
 func (a *Breakdown) caseAmounts() Amounts {
 	amounts := Amounts{Count: 1}
 
-	// A refusal that waits to be collected has no outcome yet, but the case is settled, and so counts in the sums.
+	// A case whose refusal is waiting to be collected has no Outcome yet. It is already resolved, however, and so is
+	// counted.
 	c := a.history.Case
 	awaitsCollectionOfRefusal := !c.Ended() && !a.history.Resolved.IsZero() && a.history.Refusal() != nil
 	isWithdrawn := c.Outcome == procedure.Withdrawn || c.IsTransferred()
@@ -158,7 +182,8 @@ func (a *Breakdown) caseAmounts() Amounts {
 
 	var total, excused, elsewhere time.Duration
 	for _, share := range a.Shares {
-		weight := max(share.Time, time.Second) // a case that is late by no working time may have one share of none
+		// A case that is late by zero working time may have a single share of zero, so count at least a second.
+		weight := max(share.Time, time.Second)
 		total += weight
 		switch party := share.Party; {
 		case party.Kind == ExcusedParty || party.Kind == OutsideParty:
@@ -173,17 +198,18 @@ func (a *Breakdown) caseAmounts() Amounts {
 	return amounts
 }
 
-// millionths returns the fraction that a part is of a total, rounded to the nearest. It uses whole numbers, because an
-// audit on another machine must get the figures that are stored.
+// millionths returns part/total in millionths, rounded to the nearest. For example, 1 hour out of 3 gives 333,333. It
+// uses integer arithmetic, because an audit on another machine must reproduce the stored figures exactly.
 func millionths(part, total time.Duration) int64 {
 	partSeconds, totalSeconds := int64(part/time.Second), max(int64(total/time.Second), 1)
 	return (partSeconds*Whole + totalSeconds/2) / totalSeconds
 }
 
-// figures has one element for each step and party.
+// figures accumulates one case's statistics, with one element for each combination of step and party.
 type figures []Figure
 
-// line returns the figure of a step and a party, adding it if needed. The pointer is valid until the next call.
+// line returns the figure for the given step and party, appending an empty one if there is none yet. The pointer is
+// valid only until the next call.
 func (f *figures) line(step string, party Party) *Figure {
 	i := slices.IndexFunc(*f, func(figure Figure) bool { return figure.Step == step && figure.Party == party })
 	if i < 0 {
@@ -198,7 +224,8 @@ func (f *figures) add(step string, party Party, amounts Amounts) {
 	line.Amounts = line.Plus(amounts)
 }
 
-// addStep adds a row to the line of its step, in which the case counts once however many rows the step has.
+// addStep adds row's overrun (time over budget) to the figure for row's step. The case is counted once per step, even
+// if the step has several rows. A row without a step is ignored.
 func (f *figures) addStep(row *Row) {
 	if row.Step == "" {
 		return
@@ -212,7 +239,9 @@ func (f *figures) addStep(row *Row) {
 	}
 }
 
-// addParties adds a row to the lines of its parties.
+// addParties adds the time of one step or wait to the figures of the parties involved. Each unit that spent time in the
+// step is counted once. Each party's figure also gains the overrun (time over budget) that the row charges to it.
+// Officers are merged into their units.
 func (f *figures) addParties(row *Row) {
 	isStepOf := func(p Party) bool { return row.Step != "" && p.Unit != "" }
 

@@ -7,37 +7,40 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Party is whom time is charged to. The zero Party is nobody.
+// Party identifies who is responsible for a period of a case's time, such as an officer, a unit or an outside body. The
+// zero Party means that nobody is responsible.
 type Party struct {
 	Kind Kind
-	// District is set for an officer and a unit. Unit is empty for the desk of another district, and Officer is empty
-	// for a unit.
+	// District is set for an officer or a unit. Unit is empty for the front desk of another district. Officer is set
+	// only for an officer.
 	District, Unit, Officer string
 	// Agency is the title of an outside body.
 	Agency i18n.Text
-	// Request is the number of the request through which a charge came, or "". A share names the first of several.
+	// Request is the number of the child case in which the party spent the time, or "" for time in the case itself. A
+	// [Share] that combines several child cases names the first.
 	Request string
 }
 
-// Kind is the kind of a [Party].
+// Kind says what sort of person, body or cause a [Party] is.
 type Kind string
 
 const (
 	// OfficerParty is an officer in a unit.
 	OfficerParty Kind = "officer"
-	// UnitParty is a unit, for which its head answers.
+	// UnitParty is a unit as a whole, for which its head is responsible.
 	UnitParty Kind = "unit"
-	// OutsideParty is a body whose work no journal shows.
+	// OutsideParty is an outside body, whose work is not recorded in any available journal.
 	OutsideParty Kind = "outside"
-	// ExcusedParty stands for the objective cause that a ruling has confirmed.
+	// ExcusedParty is charged with time that a unit head has excused, as for a power cut.
 	ExcusedParty Kind = "excused"
-	// BacklogParty stands for the time before the district kept its cases here.
+	// BacklogParty is charged with the time that a case spent on paper before the district adopted the procedure.
 	BacklogParty Kind = "backlog"
-	// ProcedureParty gets the lateness that no excess explains, because the limits of the steps do not fit the total.
+	// ProcedureParty is charged with delay that no step's overrun explains, as when the steps' time limits add up to
+	// more than the procedure's total.
 	ProcedureParty Kind = "procedure"
 )
 
-// WithoutOfficer merges an officer into their unit. It returns any other party as it is.
+// WithoutOfficer returns the officer's unit if p is an officer. Otherwise it returns p unchanged.
 func (p Party) WithoutOfficer() Party {
 	if p.Kind == OfficerParty {
 		p.Kind = UnitParty
@@ -46,16 +49,16 @@ func (p Party) WithoutOfficer() Party {
 	return p
 }
 
-// Charge is time that belongs to a party.
+// Charge is an amount of working time attributed to a party.
 type Charge struct {
 	Party Party
 	Time  time.Duration
 }
 
-// Charges has one element for each party, in the order in which they first appeared.
+// Charges holds the time attributed to each party, with one element per party, in the order in which they were added.
 type Charges []Charge
 
-// Total returns the time of all parties together.
+// Total returns the sum of all the charges.
 func (c Charges) Total() (sum time.Duration) {
 	for _, charge := range c {
 		sum += charge.Time
@@ -63,7 +66,7 @@ func (c Charges) Total() (sum time.Duration) {
 	return sum
 }
 
-// WithoutOfficers merges the officers into their units.
+// WithoutOfficers returns a copy of c in which each officer's time is added to their unit's.
 func (c Charges) WithoutOfficers() (merged Charges) {
 	for _, charge := range c {
 		merged.Add(charge.Party.WithoutOfficer(), charge.Time)
@@ -71,7 +74,7 @@ func (c Charges) WithoutOfficers() (merged Charges) {
 	return merged
 }
 
-// Add adds time to a party, or takes it away if it is negative. A party that has no time left is removed.
+// Add adds amount, which may be negative, to p's charge. If p's charge becomes zero, p is removed from c.
 func (c *Charges) Add(p Party, amount time.Duration) {
 	i := slices.IndexFunc(*c, func(charge Charge) bool { return charge.Party == p })
 	if i < 0 {
@@ -85,12 +88,13 @@ func (c *Charges) Add(p Party, amount time.Duration) {
 	}
 }
 
-// divide adds an amount in proportion to some weights. Each part is rounded down to a second, and what that leaves goes
-// to the later ones, so the parts add up exactly.
+// divide splits amount among the parties in weights, in proportion to their Time, and adds each part to c. Parts are
+// rounded down to whole seconds, and the remainder goes to later parties so that the total is exact. For example, 10
+// seconds split among three equal weights gives 3, 3 and 4.
 func (c *Charges) divide(amount time.Duration, weights Charges) {
 	weightLeft := weights.Total()
 	for _, weight := range weights {
-		// The product of two durations would overflow, but not that of their seconds.
+		// Multiply seconds, because the product of two durations in nanoseconds would overflow.
 		seconds := (amount / time.Second) * (weight.Time / time.Second) / (weightLeft / time.Second)
 		part := seconds * time.Second
 		c.Add(weight.Party, part)

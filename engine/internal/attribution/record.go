@@ -13,25 +13,31 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// recorder divides the time of a case by its entries, after all corrections. Its spans have no ruling and no Time yet.
+// recorder performs the first stage of computing a [Breakdown]. It reads a case's entries, with all corrections
+// applied, and divides the case's time into spans (intervals with one responsible party).
+//
+// It also collects the rulings, by which unit heads excuse periods or charge them to units. The caller then applies
+// those rulings and sets each span's Time.
 type recorder struct {
 	spans    []Span
 	visits   []*StateVisit
 	requests []*Request
 	rulings  []ruling
-	// lacksReplaced reports that the journal of a replaced case could not be read.
+	// lacksReplaced is true if the journal of a replaced case could not be read.
 	lacksReplaced bool
-	// reissues counts the results that have been withdrawn so far.
+	// reissues counts how often the case's result has been taken back so far, in order to be issued again.
 	reissues int
 
-	// history is the one being recorded, and ownVisits are its visits.
+	// history is the case being read. ownVisits indexes the visits of that case, as opposed to those of a voided case
+	// that it replaces.
 	history   *history.History
 	ownVisits map[visitKey]*StateVisit
 }
 
-// record adds the time of a case, after that of the cases that it replaces.
+// record reads the entries of h and appends the case's spans (intervals with one responsible party), state visits,
+// requests and rulings to r. If the case replaces a voided (cancelled) case, the voided case is recorded first.
 func (r *recorder) record(h *history.History) {
-	if !h.Case.Predecessor.ReceivedAt.IsZero() { // it replaces a voided case, and counts from that one's receipt
+	if !h.Case.Predecessor.ReceivedAt.IsZero() { // the case replaces a voided case, and inherits its time of receipt
 		r.recordReplaced(h)
 	}
 
@@ -45,28 +51,29 @@ func (r *recorder) record(h *history.History) {
 	var previous int64
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		if e.Kind == journal.Flagged { // it must begin no span, or a finding could cite it
+		if e.Kind == journal.Flagged { // must not begin a span, or a finding could cite this entry as evidence
 			continue
 		}
 		gap := r.gapOf(e)
 
-		// An entry may take effect inside a gap, as an automatic move does after documents that were entered late. The
-		// next holder still could not work before the gap had ended.
+		// An entry may take effect inside a gap, as an automatic transition does after documents that were entered
+		// late. Start its span at the end of the gap, because the next assignee could not work before then.
 		endOfGaps = calendar.Later(endOfGaps, gap.To)
 		at := calendar.Later(whole(e.EffectiveAt()), endOfGaps)
 		r.addPeriod(e.Machine, e.Before, previous, now, calendar.Later(now, at))
 		now = calendar.Later(now, at)
 
-		// These entries change where the case is or what it waits for. If one takes effect before earlier entries, what
-		// was recorded after that instant no longer holds. Of a parent's changes, only those that suspend or resume the
-		// case are among them; the others have the kind RequestChanged.
+		// These entries change the case's state or what it waits for. If such an entry is backdated, discard the spans
+		// recorded after its effective time. Entries from the parent case qualify only if they suspend or resume this
+		// case; the parent's other changes have the kind RequestChanged.
 		pausesWithParent := e.IsFromParent() && e.Kind != journal.RequestChanged
 		if e.Kind.ChangesState() || e.Kind == journal.Supplied || pausesWithParent {
 			r.cut(at)
 			now = at
 		}
-		// The time that a parent grants to an overdue step is a visit of its own. Otherwise the extension would take
-		// the excess off those who were late. One that is delivered late must not cut off the steps made meanwhile.
+		// Start a new visit when the parent case extends an overdue step, because otherwise the extension would erase
+		// the overrun of those who were late. Do not cut before the start of the current step, so that an extension
+		// that is delivered late does not discard the steps taken in the meantime.
 		if from := calendar.Later(at, whole(e.Before.StepTimer.Started)); r.extendsOverdueStep(e, from) {
 			r.cut(from)
 			now = from
@@ -79,11 +86,12 @@ func (r *recorder) record(h *history.History) {
 	r.addPeriod(h.Machine, h.Case, previous, now, calendar.Later(now, whole(h.Until)))
 }
 
-// note records what an entry does besides dividing the time: it may end or extend a visit, find it overdue, pass the
-// case on, withdraw the result, make requests, or rename the steps.
+// note records the side effects of entry e on r's state visits and requests. For example, the entry may end or extend
+// the visit to the current state, mark that visit overdue, or open child cases. The caller adds the spans of time
+// itself.
 func (r *recorder) note(e *history.Entry) {
 	switch {
-	case !e.Before.Started() || e.Before.Ended(): // the case was in no visit
+	case !e.Before.Started() || e.Before.Ended(): // the case was in no state visit
 	case e.Kind.ChangesState():
 		r.visitOf(e.Machine, e.Before).End = e
 	case e.IsOverdue() && e.Deadline.Timer == sla.StepTimer:
@@ -103,7 +111,7 @@ func (r *recorder) note(e *history.Entry) {
 		r.addRequest(e, &e.ChildRequests[i])
 	}
 
-	// One step has one name throughout, so that its visits add up.
+	// Rename the earlier visits too, so that visits to the same step before and after the migration add up.
 	if e.Migration != nil {
 		for _, visit := range r.visits {
 			visit.Step = e.Migration.States.Rename(visit.Step)
@@ -111,8 +119,11 @@ func (r *recorder) note(e *history.Entry) {
 	}
 }
 
-// passesOn reports whether the holder chose to leave the step to somebody else. That is not so if a head or a
-// reorganisation took the case from them.
+// passesOn reports whether, in entry e, the assignee chooses to leave the current step to somebody else. That means
+// forwarding the case to another unit, releasing it to the unit's queue, or giving it to a colleague.
+//
+// It returns false if the assignee had no choice: somebody else reassigned the case, or a reorganisation moved the work
+// to another unit.
 func passesOn(e *history.Entry) bool {
 	switch e.Kind {
 	case journal.Forwarded:
@@ -123,7 +134,11 @@ func passesOn(e *history.Entry) bool {
 	return false
 }
 
-// markPassedOn marks the spans that the step of a visit has had so far in its row. Other steps may share that row.
+// markPassedOn is called when the assignee leaves the current step to somebody else, for example by forwarding the
+// case. It sets isPassedOn on the spans recorded so far for that step. If the step exceeds its time budget, those spans
+// are then charged before the next assignee's.
+//
+// Only the spans that share the given visit's [Row] are marked.
 func (r *recorder) markPassedOn(visit *StateVisit) {
 	row := keyOf(&Span{Visit: visit}, 0)
 	for i := range r.spans {
@@ -133,7 +148,12 @@ func (r *recorder) markPassedOn(visit *StateVisit) {
 	}
 }
 
-// addPeriod adds the spans of a period in which the case stood as c, after the entry seq.
+// addPeriod divides the period [from, to) into spans (intervals with one responsible party), and appends them to
+// r.spans. It starts a new span wherever that party may change, as when an officer goes on leave. Nothing is added if
+// the case is not open.
+//
+// The arguments m and c are the procedure and the case as they were throughout the period. The seq argument is the
+// sequence number of the entry that began the period.
 func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, from, to time.Time) {
 	if !c.Started() || c.Ended() {
 		return
@@ -147,7 +167,7 @@ func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, 
 	for _, period := range r.byChosenOffices(span, c) {
 		for _, part := range r.byStaff(period, c) {
 			part.Unruled = r.attribute(&part, m, c)
-			if part.Wait == "" { // even a working step waits for a chosen office that is late
+			if part.Wait == "" { // even a working step can be waiting for another office's overdue opinion
 				part.Unruled = r.attributeWait(&part.Span, part.Unruled)
 			}
 			r.spans = append(r.spans, part.Span)
@@ -155,7 +175,8 @@ func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, 
 	}
 }
 
-// cut removes the time after an instant.
+// cut discards everything recorded after the given time. It removes the spans that start later, and shortens any span
+// that runs past that time.
 func (r *recorder) cut(at time.Time) {
 	n := len(r.spans)
 	for n > 0 && r.spans[n-1].From.After(at) {
@@ -168,9 +189,11 @@ func (r *recorder) cut(at time.Time) {
 	}
 }
 
-// gapOf returns the time that an entry accounts for in hindsight. Its bounds are zero if there is none.
+// gapOf returns the gap that entry e reveals, if any. A gap is a past period that the journal did not record correctly
+// at the time. One example is the time between receiving papers and entering them. Another is the time between a
+// mistaken ending and the reopening. If there is no gap, the result's From and To are zero.
 func (r *recorder) gapOf(e *history.Entry) Span {
-	// A corrected time counts as if it had been stated in the first place.
+	// If the time at which the applicant supplied documents was corrected later, use the corrected time.
 	if came := r.history.CorrectedSupply(e); !came.IsZero() {
 		return Span{From: whole(came), To: whole(e.At), Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee}
 	}
@@ -178,7 +201,7 @@ func (r *recorder) gapOf(e *history.Entry) Span {
 		return Span{}
 	}
 
-	// Documents that were entered late end the wait from when they came, whether or not a move takes the case on.
+	// Documents that were entered late end the wait from the time they arrived, even if no transition follows.
 	if e.Kind == journal.Supplied && e.EffectiveAt().Before(e.At) {
 		came, entered := whole(e.Effective), whole(e.At)
 		return Span{From: came, To: entered, Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee}
@@ -186,8 +209,15 @@ func (r *recorder) gapOf(e *history.Entry) Span {
 	return Span{From: whole(e.Gap.From), To: whole(e.Gap.To), Entry: e.Seq, Correction: e.Kind, Assignee: e.Gap.Assignee}
 }
 
-// addGap adds the gap of an entry, if it has one. That of a reopening or a move replaces whatever the journal showed
-// then. That of a staying move is left to the Supplied entry that follows it.
+// addGap inserts a gap into r.spans. A gap is a past period that the journal did not record correctly at the time, and
+// that entry e reveals; see [recorder.gapOf]. The gap's Correction field says what went wrong:
+//
+//   - ReceivedEarlier: the application was entered late. The gap goes before all other spans.
+//   - Reopened: the case was ended by mistake. The gap replaces the spans already recorded for that period.
+//   - Moved: the applicant's documents were entered late. This gap also replaces the recorded spans.
+//
+// Other kinds add nothing. In particular, a transition that stays in the same state leaves the gap to the Supplied
+// entry that follows it.
 func (r *recorder) addGap(e *history.Entry, gap Span) {
 	if gap.To.IsZero() {
 		return
@@ -206,9 +236,13 @@ func (r *recorder) addGap(e *history.Entry, gap Span) {
 	}
 }
 
-// addEarlierReceipt puts the time from a receipt on paper before all other spans.
+// addEarlierReceipt records the time between receiving an application on paper and entering it into the system. It
+// inserts that gap before all other spans.
+//
+// The time is attributed to the unit that entered the application late. No unit is responsible if the application
+// predates the district's adoption of the procedure; the span's reason is then [Backlog].
 func (r *recorder) addEarlierReceipt(gap Span) {
-	// A replaced case, or another stated receipt, may account for some of that time already.
+	// Stop at the first span, because a replaced case or an earlier backdating may already cover some of this time.
 	if len(r.spans) > 0 {
 		gap.To = r.spans[0].From
 	}
@@ -218,30 +252,36 @@ func (r *recorder) addEarlierReceipt(gap Span) {
 
 	opener := r.history.Entries[0].Actor
 	gap.Unruled = r.unrecordedBy(opener, &gap)
-	if gap.Unruled.Reason != Unrecorded { // the journal names no unit only for a backlog
+	// The entry names no unit only if the application predates the district's adoption of the procedure.
+	if gap.Unruled.Reason != Unrecorded {
 		gap.Unruled = Cause{Reason: Backlog, Party: Party{Kind: BacklogParty}}
 	}
 	r.spans = slices.Insert(r.spans, 0, gap)
 }
 
-// addTimeEnded adds the time between a false ending and the reopening.
+// addTimeEnded records the time for which a case was closed by mistake, from its ending to its reopening. It appends
+// that gap to r.spans. The time is attributed to the unit that held the case only if that unit was at fault; the
+// comments below give the rules.
 func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
 	h := r.history
 
-	// In two cases a wait has simply gone on. If the case had acted on a request's false ending, that mistake is in the
-	// request's account. And a hand-over cut no work short; its time is in the account only if a reissue follows.
+	// Treat the gap as a continued wait in two situations. In the first, the real mistake was the ending of a child
+	// case, on which this case then acted. That mistake is charged in the child's breakdown. In the second, the result
+	// was wrongly recorded as collected, so no work was cut short.
 	if reopening.IsReturnToWait() || h.UndoesHandOver(reopening) {
 		machine, waiting := h.After(reopening)
 		r.addPeriod(machine, waiting, reopening.Seq, gap.From, gap.To)
 		return
 	}
 
-	// No unit has made a mistake if the applicant, a timeout or the parent ended the case. But an office whose silence
-	// ended a request has caused the gap, and could otherwise undo its lateness by having the request reopened.
+	// The unit is at fault if one of the officers ended the case. It is also at fault if this case is a request that
+	// timed out unanswered, because otherwise the unit could erase its delay by having the request reopened. Nobody is
+	// charged for any other ending, or if the case would have been suspended anyway. Reopenings under the first edition
+	// of the engine's rules do not get that last exemption.
 	gap.Wait = reopening.Gap.Wait
 	gap.Unruled = Cause{Reason: Waiting}
 	staysSuspended := gap.Wait == journal.WaitSuspended && reopening.Rules > journal.FirstRulesEdition
-	if gap.Wait != journal.WaitParent && !staysSuspended { // WaitParent marks a gap that the parent's end has caused
+	if gap.Wait != journal.WaitParent && !staysSuspended { // WaitParent means that the parent's ending caused the gap
 		if ending := &h.Entries[reopening.TakesBack-1]; ending.ByOfficer() || r.isLateSilence(ending) {
 			gap.Unruled = r.unrecordedBy(ending.Actor, &gap)
 		}
@@ -249,8 +289,9 @@ func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
 	r.spans = append(r.spans, gap)
 }
 
-// isLateSilence reports whether an entry ended a request because its office had not answered in time. That is not so if
-// a closure has since given the office more time.
+// isLateSilence reports whether the given entry automatically ended a request (child case) because its office did not
+// answer in time. Lateness is judged by the corrected calendar, so a holiday declared afterwards can make the result
+// false.
 func (r *recorder) isLateSilence(ending *history.Entry) bool {
 	c := ending.Before
 	if ending.Actor != journal.Engine || c.Parent.Case == "" || c.Wait != "" {
@@ -261,8 +302,11 @@ func (r *recorder) isLateSilence(ending *history.Entry) bool {
 	return limit != nil && r.history.WasLateAt(limit, ending.EffectiveAt())
 }
 
-// unrecordedBy attributes a gap to the unit of its holder or, if the actor who caused it sits at the desk of another
-// district, to that district. A gap with neither is nobody's.
+// unrecordedBy returns who is responsible for a gap, a period that went unrecorded because somebody entered the case
+// late or ended it by mistake. The actor is the id of that person.
+//
+// Normally the unit in gap.Assignee is responsible, or nobody if that unit is empty. An actor with an id of the form
+// "district:officer" works at another district's front desk, and that district is then responsible.
 func (r *recorder) unrecordedBy(actor string, gap *Span) Cause {
 	if district, _, isOtherDesk := strings.Cut(actor, ":"); isOtherDesk {
 		return Cause{Reason: Unrecorded, Party: Party{Kind: UnitParty, District: district}}
@@ -273,19 +317,22 @@ func (r *recorder) unrecordedBy(actor string, gap *Span) Cause {
 	return Cause{Reason: Unrecorded, Party: r.unit(gap.Assignee.Unit, gap.To)}
 }
 
-// unit returns a unit as a party, in the district whose units handled the case at an instant.
+// unit returns the Party for the unit with the given id. Its District is the district that was handling the case at the
+// given time, which changes after a merger.
 func (r *recorder) unit(id string, at time.Time) Party {
 	return Party{Kind: UnitParty, District: r.history.DistrictAt(at), Unit: id}
 }
 
-// recordReplaced adds the time of the voided case that a case replaces, up to the opening of the replacement.
+// recordReplaced records the time that a case inherits from the voided (cancelled) case that it replaces. The
+// replacement keeps the original time of receipt, so its breakdown must start there. recordReplaced appends the voided
+// case's spans, and then a span for the time until the replacement was opened.
 func (r *recorder) recordReplaced(replacement *history.History) {
 	c := replacement.Case
 	voidedAt := whole(c.Predecessor.Ended)
 
 	voided := replacement.Relatives[c.Follows].History
-	// The voided case has no history if its journal cannot be read, or was not linked. Whose time it was cannot be told
-	// then, so it is nobody's.
+	// The history is nil if the voided case's journal could not be read or was not linked. Attribute its time to
+	// nobody.
 	if voided == nil {
 		r.lacksReplaced = true
 		unknown := Span{From: whole(c.Predecessor.ReceivedAt), To: whole(c.Opened), Entry: 1, Correction: journal.Voided}
@@ -297,13 +344,14 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 	r.record(voided)
 	r.cut(voidedAt)
 	r.addCancelledRefusal(voided, c)
-	// Entry must be one of the replacement's journal, so its opening stands for all entries of the voided case.
+	// Span.Entry must refer to the replacement's journal, so use its opening entry for all of the voided case's spans.
 	for i := range r.spans {
 		r.spans[i].Entry = 1
 		r.spans[i].IsReplaced = true
 	}
 
-	// The right to these rulings was checked against the voided case alone, so they must not reach the time after it.
+	// So far, r.rulings holds only the decisions of heads to excuse or reassign time in the voided case. End them at
+	// the void, because their authors' permission was checked only against that case.
 	for i := range r.rulings {
 		terms := &r.rulings[i].terms
 		terms.To = calendar.Earliest(terms.To, voidedAt)
@@ -316,8 +364,11 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 	r.spans = append(r.spans, gap)
 }
 
-// addCancelledRefusal charges the time between a refusal and the void that cancels it, like that after any mistaken
-// ending. The timer that the refusal stopped runs on in the replacement.
+// addCancelledRefusal records the time lost to a refusal that was later taken back by voiding (cancelling) the case and
+// entering the application again. It does nothing if the voided case was not refused.
+//
+// The refusal stopped a timer, but the replacement case continues that timer as if it had never stopped. The time from
+// the refusal to the void therefore counts, and is attributed to the unit that refused.
 func (r *recorder) addCancelledRefusal(voided *history.History, replacement *casefile.Case) {
 	voidedAt := replacement.Predecessor.Ended
 	refusal := voided.Refusal()

@@ -13,32 +13,36 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Request is a child case, as a part of its parent's time.
+// Request describes a child case as it appears in its parent's [Breakdown]. A child case asks another office for some
+// work, such as an opinion.
 type Request struct {
 	*journal.ChildRequest
 	// Number is the child's case number, or "" if the child cannot be read.
 	Number string
-	// From is when it was made. To is when it ended, or zero while it is open.
+	// From is when the request was made. To is when it ended, or zero while it is open.
 	From, To time.Time
-	// Wait is the last wait during which it was open, or nil if the case never waited for it.
+	// Wait is the row of the parent's last wait for this request, or nil if the parent never waited for it.
 	Wait *Row
-	// Breakdown is by the calendar of the child's district, and is measured until the end of Wait. It is nil if the
-	// child cannot be read.
+	// Breakdown is the child's own time breakdown, in the calendar of the child's district. It stops at the end of
+	// Wait, if there is one. It is nil if the child cannot be read.
 	Breakdown *Breakdown
 
 	child history.Relative
 	// office is the title of the office that was asked, or else the name of the request.
 	office i18n.Text
-	// visit is the visit in which steps were requested, or an officer chose the office. It is nil for other requests.
+	// visit is the parent's visit to the state that made the request. It is set only if the other office carries out
+	// that state's steps (IsSteps), or if an officer chose the office (IsBinding).
 	visit *StateVisit
-	// wanted are the periods in which the case wanted the answer of a chosen office. late are those past the date that
-	// the office had then, so that an extension does not give the asker the time for which it was already late.
+	// wanted and late are set only if an officer chose which office to ask (IsBinding). The first lists the periods in
+	// which the answer was outstanding, and the second the periods in which it was also overdue. Each period is judged
+	// by the due date in force at the time, so that a later extension does not shift the office's delay to the officer
+	// who asked.
 	wanted, late []calendar.Pause
-	// waits are all those during which it was open, in order. The last is Wait.
+	// waits lists the rows of all the parent's waits for this request, in order. The last is Wait.
 	waits []*Row
 }
 
-// addRequest notes a request that an entry makes.
+// addRequest appends to r.requests the child case that entry e asked to open.
 func (r *recorder) addRequest(e *history.Entry, made *journal.ChildRequest) {
 	request := &Request{ChildRequest: made, From: whole(e.At), office: e.Machine.RequestTitle(made.Name)}
 	request.child = r.history.Relatives[made.ID]
@@ -50,16 +54,21 @@ func (r *recorder) addRequest(e *history.Entry, made *journal.ChildRequest) {
 		request.To = whole(child.EndedAt)
 	}
 
-	// A void ends the requests of a case, so its replacement does not wait for them.
+	// Voiding a case ends its requests, so that its replacement does not appear to wait for them.
 	if r.history.Case.Voided {
 		request.To = calendar.Earliest(request.To, whole(r.history.Case.StepTimer.Stopped))
 	}
 	r.requests = append(r.requests, request)
 }
 
-// isAwaitedIn reports whether the request was open for some of a span, and is what the case can have waited for then.
-// A case at another office waits only for the steps of that visit, although opinions may be open too. It waits for a
-// chosen office only after its date, in the visit that asked or in a wait for requests.
+// isAwaitedIn reports whether the parent case was waiting for request r (a child case) during the given span. The
+// request must have been open then. The other conditions depend on the kind of request:
+//
+//   - An optional opinion, which an officer chose to ask for (IsAdvisory), is awaited only once it is overdue. The
+//     parent must still be in the step that asked, or in a state that waits for requests.
+//   - A request that another office carry out the steps of a state (IsSteps) is awaited only during the visit to that
+//     state in which it was made.
+//   - Any other request is awaited while the parent is in a state that waits for requests.
 func (r *Request) isAwaitedIn(span *Span) bool {
 	isOpen := r.isOpenIn(span)
 	isWait := span.Wait == string(procedure.WaitsForChild)
@@ -82,22 +91,27 @@ func (s *Span) overlaps(period calendar.Pause) bool {
 	return period.From.Before(s.To) && period.To.After(s.From)
 }
 
-// byChosenOffices notes which chosen offices owe an answer during a span, and splits the span wherever they can change
-// whose time it is. c is the case as it stood then.
+// byChosenOffices splits a span at the times when responsibility for it may pass to another office, or back. An officer
+// may choose to ask another office for an opinion (IsBinding), and that office becomes responsible once the opinion is
+// overdue. The argument c is the state of the case during the span.
+//
+// byChosenOffices also updates each such request that is still unanswered. It adds the span to request.wanted, the
+// periods in which the answer was outstanding. It adds any overdue part to request.late.
 func (r *recorder) byChosenOffices(span Span, c *casefile.Case) []Span {
 	var bounds []time.Time
 	for _, request := range r.requests {
 		if !request.IsBinding {
 			continue
 		}
-		child := c.Child(request.ID) // a past state of the case has only those that owe an answer
+		child := c.Child(request.ID) // a past state of the case keeps only the children that still owe an answer
 		if child == nil || !child.Open() || !c.IsCurrent(child) {
 			continue
 		}
 
 		request.wanted = append(request.wanted, calendar.Pause{From: span.From, To: span.To})
-		// A unit cannot wait for itself, or its officers could shed their lateness by asking it. The same goes for
-		// an answer that the desk records, wherever the case has gone since.
+		// Do not blame the other office if the case's own unit was asked, or its officers could shed their delay by
+		// asking themselves. The same applies if this district's front desk records the other office's answer (AtDesk),
+		// whichever unit has the case now.
 		isOwn := request.AtDesk != "" || (!request.InOtherDistrict && request.Unit == c.Assignee.Unit)
 		if from := calendar.Later(span.From, whole(child.Due)); from.Before(span.To) && !isOwn {
 			request.late = append(request.late, calendar.Pause{From: from, To: span.To})
@@ -114,7 +128,9 @@ func (r *recorder) byChosenOffices(span Span, c *casefile.Case) []Span {
 	return split(span, append(bounds, r.arrivals()...))
 }
 
-// isProlonged reports whether a chosen office keeps a wait for requests open in a span beyond the state's own limit.
+// isProlonged reports whether the case's own unit has made a wait last longer than its time limit, by asking for an
+// extra opinion. That is so if the span starts at or after the due date of the waiting state, and an opinion that an
+// officer chose to request is still unanswered.
 func (r *recorder) isProlonged(span *Span) bool {
 	isPending := func(request *Request) bool {
 		return request.isOpenIn(span) && slices.ContainsFunc(request.wanted, span.overlaps)
@@ -122,18 +138,21 @@ func (r *recorder) isProlonged(span *Span) bool {
 	return !span.From.Before(whole(span.Visit.Due)) && slices.ContainsFunc(r.requests, isPending)
 }
 
-// ProlongsWait reports whether the span is the holding unit's because that gave an office more time than the wait has.
+// ProlongsWait reports whether s is extra waiting time caused by the case's own unit, which asked another office for an
+// opinion and gave it longer than the waiting state's time limit.
 func (s *Span) ProlongsWait() bool {
 	return s.Wait == string(procedure.WaitsForChild) && s.Unruled.Reason == Unassigned
 }
 
-// AwaitsLateOffice reports whether the span is in a working step, but belongs to a chosen office that is past its date.
+// AwaitsLateOffice reports whether s lies in a working step but is attributed to another office, because an opinion
+// that an officer requested from that office is overdue.
 func (s *Span) AwaitsLateOffice() bool {
 	return s.Wait == "" && (s.Unruled.Reason == Asked || s.Unruled.Reason == Outside)
 }
 
-// StepsRequestsIn returns the requests in which another office did the case's steps during a span, the earliest first.
-// There are several if one has replaced another.
+// StepsRequestsIn returns the requests that the case was waiting for during the span, oldest first, if another office
+// was carrying out its steps. In some states, the work is handed to another office by opening a child case, called a
+// request. There can be several if one request replaced another.
 func (a *Breakdown) StepsRequestsIn(span *Span) (requests []*Request) {
 	for _, request := range a.Requests {
 		if request.IsSteps && request.isAwaitedIn(span) {
@@ -143,8 +162,9 @@ func (a *Breakdown) StepsRequestsIn(span *Span) (requests []*Request) {
 	return requests
 }
 
-// arrivals returns when the requests so far reached their offices. That is later than they were made if another
-// district had not yet agreed to answer.
+// arrivals returns the time at which each request (child case) recorded so far reached the office that was asked. A
+// request arrives when its child case is opened. That can be some time after it was made, if another district had not
+// yet agreed to answer.
 func (r *recorder) arrivals() (all []time.Time) {
 	for _, request := range r.requests {
 		if child := request.child.History; child != nil {
@@ -154,8 +174,11 @@ func (r *recorder) arrivals() (all []time.Time) {
 	return all
 }
 
-// hasArrived reports whether the request had reached its office at the start of a span. One whose journal is here but
-// cannot be read is taken to have.
+// hasArrived reports whether the request had reached the office that was asked by the start of the span. A request
+// arrives when its child case is opened.
+//
+// The child's history may be unavailable. The request then counts as having arrived, unless the child belongs to
+// another district whose cases are not in this store.
 func (r *Request) hasArrived(span *Span) bool {
 	if r.child.History == nil {
 		return !r.child.IsElsewhere
@@ -163,9 +186,11 @@ func (r *Request) hasArrived(span *Span) bool {
 	return !whole(r.child.Case.Opened).After(span.From)
 }
 
-// attributeWait returns the reason and the party of a span in which the case waited for requests. If some are open but
-// none of those has reached an office whose journal is here, the wait is one for an outside body. If none is open,
-// it returns otherwise.
+// attributeWait returns the cause of a span in which the case may have been waiting for requests (child cases) to other
+// offices. If it was waiting for none, attributeWait returns its second argument.
+//
+// If an awaited request had reached its office, the reason is [Asked], and the request's own breakdown says who is
+// responsible. If none had arrived yet, the reason is [Outside], and the office is treated as an outside body.
 func (r *recorder) attributeWait(span *Span, otherwise Cause) Cause {
 	outside := otherwise
 	for _, request := range r.requests {
@@ -180,10 +205,11 @@ func (r *recorder) attributeWait(span *Span, otherwise Cause) Cause {
 	return outside
 }
 
-// addRequests gives the requests their waits and their accounts, and notes whether a journal that matters is missing.
+// addRequests links each request (child case) in a.Requests to the rows in which the case waited for it, and computes
+// the request's own breakdown. It sets a.IsIncomplete if the journal of an awaited request could not be read.
 func (a *Breakdown) addRequests() {
-	// The account of a case that is itself a request may end before its history does, with its parent's wait. The
-	// requests that it made later do not belong to the account.
+	// If this case is itself a request, its breakdown stops when its parent stopped waiting, which may be before its
+	// history ends. Drop the requests that it made after that.
 	a.Requests = slices.DeleteFunc(a.Requests, func(r *Request) bool { return r.From.After(a.until) })
 
 	for _, request := range a.Requests {
@@ -200,22 +226,26 @@ func (a *Breakdown) addRequests() {
 		if child.History != nil {
 			request.Breakdown = until(child.History, end)
 		}
-		// Only a wait for requests takes excess from a request. So a request that is in no such wait leaves the
-		// account complete, even if it cannot be read.
+		// A request passes on an overrun only through a wait. If the case never waited for it, the breakdown is
+		// complete even if the request cannot be read.
 		if request.Wait == nil {
 			continue
 		}
 
 		request.Wait.Requests = append(request.Wait.Requests, request)
-		// A child that is elsewhere belongs to another district, and its journal is not expected here. Like an outside
-		// body, it passes on no excess.
+		// IsElsewhere means that the child belongs to another district and its journal is not expected in this store.
+		// Like an outside body, it passes on no overrun.
 		isUnread := child.History == nil && !child.IsElsewhere
 		a.IsIncomplete = a.IsIncomplete || isUnread || (request.Breakdown != nil && request.Breakdown.IsIncomplete)
 	}
 }
 
-// chargeToRequests sets the excess of a wait for requests, and divides it. Requests run side by side, so the excess is
-// the largest of theirs, up to the time waited for it, and five late opinions weigh no more than one.
+// chargeToRequests sets Overrun and Charges for a row in which the case waited for requests (child cases). Requests run
+// in parallel, so the row's overrun (time over budget) is the largest overrun of any one request. It cannot exceed the
+// time spent waiting for that request. The overrun is then divided in proportion to the requests' own charges.
+//
+// For example, if two requests overrun by 30 and 10 hours, the wait has an overrun of 30 hours. The first request is
+// charged 22.5 hours, and the second 7.5.
 func (a *Breakdown) chargeToRequests(wait *Row) {
 	var weights Charges
 	for _, request := range wait.Requests {
@@ -232,8 +262,9 @@ func (a *Breakdown) chargeToRequests(wait *Row) {
 	wait.Charges.divide(wait.Overrun, weights)
 }
 
-// ChargesElsewhere returns the charges of a wait that came through requests in other districts, each under the office
-// that was asked, as if that were an outside body. They count in no sum of the case's own district.
+// ChargesElsewhere returns the part of r's overrun (time over budget) that arose in requests to other districts. It
+// returns nil unless r is a wait for requests (child cases). Each charge names the office that was asked, as if it were
+// an outside body. These charges are not part of the statistics of the case's own district.
 func (r *Row) ChargesElsewhere() (offices Charges) {
 	for _, request := range r.Requests {
 		for _, charge := range r.Charges {
@@ -245,8 +276,9 @@ func (r *Row) ChargesElsewhere() (offices Charges) {
 	return offices
 }
 
-// officeTitle names the office of a request that has an Account. The procedure has no title for an office that an
-// officer chose to ask, so that office is named by its unit and district, as in "Fire police (Department)".
+// officeTitle returns the display name of the office that was asked to answer the request. The name normally comes from
+// the procedure. If an officer chose the office instead, the name has the form "unit (district)". r.Breakdown must not
+// be nil.
 func (r *Request) officeTitle() i18n.Text {
 	if !r.IsAdvisory() {
 		return r.office
@@ -254,9 +286,12 @@ func (r *Request) officeTitle() i18n.Text {
 	return i18n.T("%s (%s)", r.child.UnitTitle(r.AskedUnit().Unit), r.child.DistrictTitle())
 }
 
-// waitedEarlier returns the time of the request's waits before its last, which must have been charged. Without that
-// time, a brief second wait would erase the delay of the first. What is already the excess of other requests is left
-// out, so that no hour is charged twice.
+// waitedEarlier returns how long the parent case had already waited for request r before its last wait began. A parent
+// can wait for one request several times. If only the last wait counted, a brief second wait would erase the delay
+// caused during the first.
+//
+// The result excludes time already charged as an overrun of the earlier waits, so that no hour is charged twice. Their
+// Overrun must therefore already be set.
 func (r *Request) waitedEarlier() (sum time.Duration) {
 	for _, wait := range r.waits[:len(r.waits)-1] {
 		sum += wait.Used - wait.Overrun
@@ -264,8 +299,11 @@ func (r *Request) waitedEarlier() (sum time.Duration) {
 	return max(sum, 0)
 }
 
-// StepsAffectedByRequests returns the steps whose rows depend on the journals of the requests: those in which the case
-// waited for one, and any later one that gets the rest of the total, from which the excess of a wait is not taken off.
+// StepsAffectedByRequests returns the steps whose statistics depend on the journals of the case's requests (child
+// cases). An audit that lacks those journals cannot check these steps, and skips them.
+//
+// The result includes each step in which the case waited for a request. It also includes any later step that gets
+// whatever remains of the case's total time, because that remainder depends on the wait.
 func (a *Breakdown) StepsAffectedByRequests() (steps []string) {
 	awaitsRequest := func(span *Span) bool {
 		isWait := span.Unruled.Reason == Asked || span.Unruled.Reason == Outside
@@ -281,17 +319,21 @@ func (a *Breakdown) StepsAffectedByRequests() (steps []string) {
 	return steps
 }
 
-// AskedUnit returns the unit that the request went to. The request must have an Account.
+// AskedUnit returns the unit to which the request was sent. r.Breakdown must not be nil.
 func (r *Request) AskedUnit() Party {
-	unit := cmp.Or(r.Unit, r.child.Entries[0].Assignee.Unit) // the request may have left the unit to the child
+	// r.Unit is empty if the child's own procedure chose the unit.
+	unit := cmp.Or(r.Unit, r.child.Entries[0].Assignee.Unit)
 	return Party{Kind: UnitParty, District: r.District, Unit: unit}
 }
 
-// IsConfidential reports whether the child is a confidential case. The request must have an Account.
+// IsConfidential reports whether the request's child case is confidential. r.Breakdown must not be nil.
 func (r *Request) IsConfidential() bool { return r.child.Machine.Confidential }
 
-// OwnCharge returns what the request's own account, which goes on after the wait, has for a party that the wait charges
-// through it. The request must have an Account.
+// OwnCharge returns the overrun (time over budget) charged to the given party in the request's own child case, over
+// that case's whole life. This can be more than the party is charged in the parent case, because the child may continue
+// after the parent stops waiting.
+//
+// The party must come from r.Wait.Charges, and r.Breakdown must not be nil.
 func (r *Request) OwnCharge(party Party) (sum time.Duration) {
 	for _, charge := range r.charges(Of(r.child.History)) {
 		charge.Party.Request = r.Number
@@ -302,9 +344,12 @@ func (r *Request) OwnCharge(party Party) (sum time.Duration) {
 	return sum
 }
 
-// charges returns what an account of the request passes on to its parent. Its officers answer in the request itself, so
-// they are merged into their units. Another district passes on only its total, so that its rulings change no figure of
-// this one.
+// charges returns the overruns (time over budget) that request r passes on to its parent case, by party. The argument
+// is the breakdown of the request's child case. Officers are merged into their units, because officers are held
+// responsible in the child case itself.
+//
+// A request to another district passes on only its total, which is charged to the unit that was asked. This keeps that
+// district's decisions on who caused a delay from changing this district's figures.
 func (r *Request) charges(own *Breakdown) (all Charges) {
 	if r.InOtherDistrict {
 		all.Add(r.AskedUnit(), own.Overrun())

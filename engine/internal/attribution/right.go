@@ -10,26 +10,28 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// CheckRuling returns why an officer may not make a ruling or a revocation at the end of the account's history, or nil.
-// The result is meant for [decider.RulingInput]. The engine calls it before Decide, and the audit does so again.
+// CheckRuling checks whether an officer may make the given ruling, as of the end of the case's history, and returns nil
+// if so. A ruling excuses a period of the case, charges a period to a unit, or revokes an earlier ruling. The engine
+// passes the result on in [decider.RulingInput], and an audit repeats the check.
 //
-// The author must head a unit above every unit that gains or loses time, or above its successors if it was dissolved.
-// The head of a top unit may also rule on that unit's own time, and on time that is no unit's of the district, such as
-// an outside body's.
+// The author must head a unit above every unit that gains or loses time. For a dissolved unit, its successors count
+// instead. The head of a top-level unit may also rule on that unit's own time, and on time that belongs to no unit of
+// the district, such as an outside body's.
 func (a *Breakdown) CheckRuling(author string, ruling *journal.Ruling) *casefile.Refusal {
 	h := a.history
 	if ruling.Revokes != 0 && a.effectiveRuling(ruling.Revokes) == nil {
 		return refuseRevocation(h, ruling.Revokes)
 	}
 
-	// The spans of a replaced case that cannot be read name no party, so the right to rule on them cannot be checked.
-	// Yet the ruling would apply to them as soon as they can be read again.
+	// If a replaced case cannot be read, its spans name no party, so permission to rule on them cannot be checked.
+	// Refuse, because the ruling would apply to those spans once they can be read again.
 	terms := a.termsOf(ruling)
 	if a.lacksReplaced && terms.From.Before(whole(h.Case.Opened)) {
 		return &casefile.Refusal{Code: casefile.CodeTimer, Reason: textReplacedUnread}
 	}
 
-	// A correction may have taken all its time from a ruling, which can be revoked all the same.
+	// A new ruling must cover some time. A revocation need not, because a correction may have removed all the time that
+	// the revoked ruling covered.
 	parties := a.partiesUnder(terms)
 	if len(parties) == 0 && ruling.Revokes == 0 {
 		return &casefile.Refusal{Code: casefile.CodeTimer, Reason: a.whyNothingIsUnder(terms)}
@@ -37,7 +39,7 @@ func (a *Breakdown) CheckRuling(author string, ruling *journal.Ruling) *casefile
 	if ruling.Revokes != 0 { // earlier rulings may apply again
 		parties = append(parties, a.After(ruling).partiesUnder(terms)...)
 	}
-	// The terms do not excuse the time but charge it to a unit, which must be within the author's reach too.
+	// If the ruling charges the time to a unit, the author needs authority over that unit too.
 	if terms.Charge != "" {
 		parties = append(parties, Party{Kind: UnitParty, Unit: terms.Charge})
 	}
@@ -51,15 +53,22 @@ func (a *Breakdown) CheckRuling(author string, ruling *journal.Ruling) *casefile
 	return nil
 }
 
-// MayRuleOn reports whether an officer may excuse a span, at the end of the account's history.
+// MayRuleOn reports whether the given officer may excuse the time in a span, so that nobody is blamed for it. It checks
+// the officer's authority as of the end of the case's history. It returns false if the span has no time to excuse, as
+// in a wait for the applicant.
 func (a *Breakdown) MayRuleOn(officer string, span *Span) bool {
 	org := a.history.ConfigLog.Organisation().At(a.history.Until)
 	return span.hasTimeUnder(&journal.Ruling{From: span.From, To: span.To}) &&
 		mayRuleOn(org, officer, span.Unruled.Party) && mayRuleOn(org, officer, span.Party)
 }
 
-// IsOnOwnTime reports whether a ruling or a revocation that [Account.CheckRuling] allows is about time for which its
-// author held the case, or about that of a unit which they head or belong to, or of any of its officers.
+// IsOnOwnTime reports whether the author of a ruling has a conflict of interest, so that an audit can flag the ruling.
+// A ruling is a decision to excuse a period or charge it to a unit.
+//
+// There is a conflict if the period includes the author's own time. There is also one if it includes the time of a unit
+// that the author leads or belongs to, or of that unit's officers.
+//
+// The ruling may be a revocation. It must have passed [Breakdown.CheckRuling].
 func (a *Breakdown) IsOnOwnTime(author string, ruling *journal.Ruling) bool {
 	org := a.history.ConfigLog.Organisation().At(a.history.Until)
 	isOwn := func(party Party) bool {
@@ -68,12 +77,16 @@ func (a *Breakdown) IsOnOwnTime(author string, ruling *journal.Ruling) bool {
 	return slices.ContainsFunc(a.partiesUnder(a.termsOf(ruling)), isOwn)
 }
 
-// After returns the account as it would be after a ruling or a revocation at the end of its history.
+// After returns the breakdown that the case would have if ruling were added at the end of its history. A ruling excuses
+// a period, charges it to a unit, or revokes an earlier ruling. a is not modified.
 func (a *Breakdown) After(ruling *journal.Ruling) *Breakdown {
 	return until(a.history.WithRuling(ruling), a.until)
 }
 
-// Without returns the account as it would be without one of the case's rulings or revocations.
+// Without returns the breakdown that the case would have if the given entry had never been made. Callers use it to show
+// the entry's effect. The receiver is not modified.
+//
+// The entry must make or revoke a ruling, which is a unit head's decision to excuse a period or charge it to a unit.
 func (a *Breakdown) Without(entry *journal.Entry) *Breakdown {
 	without := *a.history
 	without.Rulings = nil
@@ -86,7 +99,8 @@ func (a *Breakdown) Without(entry *journal.Entry) *Breakdown {
 	return until(&without, a.until)
 }
 
-// effectiveRuling returns the ruling of one of the case's entries, or nil if it has none or that has been revoked.
+// effectiveRuling returns the ruling recorded by journal entry seq, or nil if that entry is not a ruling or has been
+// revoked. A ruling is a head's decision to excuse a period or charge it to a unit.
 func (a *Breakdown) effectiveRuling(seq int64) *journal.Ruling {
 	for _, entry := range a.history.Rulings {
 		if entry.Seq == seq {
@@ -96,7 +110,9 @@ func (a *Breakdown) effectiveRuling(seq int64) *journal.Ruling {
 	return nil
 }
 
-// termsOf returns a ruling itself or, for a revocation, the standing ruling that it revokes.
+// termsOf returns the ruling that defines the period concerned. A ruling is a unit head's decision to excuse a period
+// or charge it to a unit. For such a decision, termsOf returns its argument. A revocation has no period of its own, so
+// termsOf then returns the ruling that is being revoked.
 func (a *Breakdown) termsOf(ruling *journal.Ruling) *journal.Ruling {
 	if ruling.Revokes != 0 {
 		return a.effectiveRuling(ruling.Revokes)
@@ -104,7 +120,8 @@ func (a *Breakdown) termsOf(ruling *journal.Ruling) *journal.Ruling {
 	return ruling
 }
 
-// refuseRevocation refuses to revoke an entry that is no standing ruling.
+// refuseRevocation returns the error for an attempt to revoke journal entry seq when that entry is not a ruling in
+// force. The error says whether the ruling was already revoked or the entry is not a ruling at all.
 func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	if 0 < seq && seq <= int64(len(h.Entries)) {
 		if ruling := h.Entries[seq-1].Ruling; ruling != nil && ruling.Revokes == 0 {
@@ -121,7 +138,9 @@ func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	}
 }
 
-// partiesUnder returns whose time a ruling covers, without any ruling and under those that stand, with repetitions.
+// partiesUnder returns the parties whose time is covered by a ruling. A ruling is a unit head's decision to excuse a
+// period or charge it to a unit. For each span covered, the result has both the party that was originally responsible
+// and the party responsible after any existing rulings. It may contain duplicates.
 func (a *Breakdown) partiesUnder(terms *journal.Ruling) (parties []Party) {
 	for i := range a.Spans {
 		if span := &a.Spans[i]; span.hasTimeUnder(terms) {
@@ -131,27 +150,31 @@ func (a *Breakdown) partiesUnder(terms *journal.Ruling) (parties []Party) {
 	return parties
 }
 
-// whyNothingIsUnder says why a ruling covers no time.
+// whyNothingIsUnder returns the error message for a ruling that covers none of the case's time. A ruling is a unit
+// head's decision to excuse a period or charge it to a unit. If the case spent that period waiting for a child case in
+// the same district, the message suggests making the ruling in the child case.
 func (a *Breakdown) whyNothingIsUnder(terms *journal.Ruling) i18n.Text {
-	// A ruling of another district changes no figure of this case, so it would be no use to ask for one there.
+	// Suggest only local requests, because a ruling in another district would not change this case's figures.
 	isLocal := func(request *Request) bool { return !request.InOtherDistrict }
 	isWaitForLocalRequest := func(span *Span) bool {
 		return span.Reason == Asked && a.RowOf(span) != nil && slices.ContainsFunc(a.RowOf(span).Requests, isLocal)
 	}
 
-	// With an officer named, the likelier mistake is that name.
+	// If the ruling names an officer, the more likely mistake is that name.
 	if terms.HeldBy == "" && len(a.Periods(terms.From, terms.To, isWaitForLocalRequest)) > 0 {
 		return textRuleInRequest
 	}
 	return textCoversNothing
 }
 
-// hasTimeUnder is [Span.IsCoveredBy], but false for an empty span, whose party has no time to gain or lose.
+// hasTimeUnder reports whether the ruling terms applies to some of the time in s. Unlike [Span.IsCoveredBy], it returns
+// false for a span of zero length, whose party has no time to gain or lose.
 func (s *Span) hasTimeUnder(terms *journal.Ruling) bool {
 	return s.To.After(s.From) && s.IsCoveredBy(terms)
 }
 
-// mayRuleOn reports whether an officer may give time to a party, or take it away.
+// mayRuleOn reports whether an officer has the authority to decide how much of a case's time is charged to the given
+// party. See [Breakdown.CheckRuling] for the rules.
 func mayRuleOn(org *organisation.View, officer string, party Party) bool {
 	if party.Kind == ExcusedParty {
 		return true
@@ -160,18 +183,20 @@ func mayRuleOn(org *organisation.View, officer string, party Party) bool {
 		return casefile.MayRuleOn(org, officer, unit)
 	}
 
-	// The time of a dissolved unit takes the right to rule on all its successors.
+	// For a dissolved unit, the officer needs authority over all of its successors.
 	if successors := org.Successors(party.Unit); len(successors) > 0 {
 		isOutOfReach := func(id string) bool { return !casefile.MayRuleOn(org, officer, org.Unit(id)) }
 		return !slices.ContainsFunc(successors, isOutOfReach)
 	}
 
-	// What remains is an outside body, the desk of another district, or a unit that was closed without a successor.
+	// The party is an outside body, another district's front desk, or a unit that was closed without a successor. Only
+	// the head of a top-level unit may rule on those.
 	isOwnTop := func(unit organisation.Unit) bool { return unit.Parent == "" && org.IsHead(officer, unit.ID) }
 	return slices.ContainsFunc(org.Units(), isOwnTop)
 }
 
-// whoMayRuleOn says who may rule on the time of a party.
+// whoMayRuleOn returns the error message for an officer who lacks the authority to excuse or reassign party's time. The
+// message says which head has that authority.
 func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 	org := a.history.ConfigLog.Organisation()
 	unit := org.UnitAt(party.Unit, a.history.Until)
@@ -182,7 +207,8 @@ func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 		return i18n.T("this time belongs to «%s», so only that unit's head may decide who is charged for it", unit.Title)
 	}
 
-	// The heads above its successors rule for a dissolved unit, whatever its parent was.
+	// Do not name the former parent of a dissolved unit, because the authority lies with the heads above its
+	// successors.
 	inForce := org.At(a.history.Until)
 	if inForce.Unit(unit.ID) == nil {
 		return i18n.T("this time belongs to «%s», so only the head of a higher unit may decide who is charged for it", unit.Title)

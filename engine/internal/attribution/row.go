@@ -8,42 +8,58 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Row is the time of one step. All its visits add up, so a return, a forward or a reassignment renews no allowance. A
-// step gets a new row only when its timer gives it new time. Each wait for others has a row of its own, and so have
-// each gap, the time that a parent grants to an overdue step, and the desk's time after the recall of a step.
+// Row totals the time that a case spent in one step, compares it with the step's time budget, and says who is charged
+// for any overrun.
+//
+// All visits to a step share one row, so returning, forwarding or reassigning the case does not renew the budget. A
+// step gets a new row only when its timer gives it new time. Each of the following also has a row of its own:
+//
+//   - a wait for an outside body or for requests (child cases);
+//   - a gap, which is time outside any step, as before an application was entered;
+//   - the extra time that a parent case grants to an overdue step;
+//   - the front desk's time after a step was recalled from another office.
 type Row struct {
-	// Step is "" for a gap. The steps that get the rest of the total share one row, which has the name of the first.
+	// Step is the name of the state, or "" for a gap. Steps whose budget is the remainder of the case's total time
+	// share one row, which is named after the first.
 	Step string
-	// Spans point into Account.Spans. There is at least one.
+	// Spans points into Breakdown.Spans. It is never empty.
 	Spans []*Span
-	// Requests are those that belong to a wait for requests.
+	// Requests is set only in a wait for requests. It lists the requests for which this row is the last wait.
 	Requests []*Request
 
-	// Used is the time of the spans.
+	// Used is the total working time of Spans.
 	Used time.Duration
-	// Allowed is the time that the step's timer gave the visits, but see keepOverrun. It is meaningful only if
-	// HasBudget is set.
+	// Allowed is the time budget. It comes from the step's timer, or is the remainder of the case's total time. If a
+	// late case was extended, keepOverrun may lower it. It is meaningful only if HasBudget is true.
 	Allowed time.Duration
-	// HasBudget is false for a wait for requests, and without any time limit.
+	// HasBudget is false for a wait for requests, and for a row with no time limit.
 	HasBudget bool
-	// Overrun is the time used beyond the allowance. In a wait for requests it can be more than Used, if the case has
-	// waited for one of them before.
+	// Overrun is the time used beyond the budget. In a wait for requests, it comes from the requests' own overruns, and
+	// can exceed Used if the case had waited for one of them before.
 	Overrun time.Duration
-	// Charges divide Excess, and add up to it exactly.
+	// Charges divides Overrun among the parties responsible. The charges add up to Overrun exactly.
 	Charges Charges
-	// OverAt is when the excess began, to the minute. It is zero if there is none.
+	// OverAt is when the overrun began, to the minute. It is zero if there is no overrun.
 	OverAt time.Time
 
-	getsRest bool // Allowed is the rest of the total
-	// regained is the part of Allowed that an extension gave after the excess had begun.
+	getsRest bool // Allowed is the remainder of the case's total time
+	// regained is the part of Allowed that an extension granted after the overrun had begun.
 	regained time.Duration
 }
 
-// IsAsked reports whether the row is a wait for requests.
+// IsAsked reports whether r is time spent waiting for other offices to answer requests (child cases).
 func (r *Row) IsAsked() bool { return r.Spans[0].Reason == Asked }
 
-// rowKey identifies a row. A wait sets visit and reason, the remainder of a step sets visit, a gap sets gap, and
-// any other row sets round and either step and first, or isRest.
+// rowKey identifies the [Row] in which a span is totalled, so that spans with equal keys share a row. Which fields are
+// set depends on the kind of row:
+//
+//   - An ordinary step sets step, first and round. The last two are copied from the [StateVisit], and change when the
+//     step gets a new time budget.
+//   - The steps that share the remainder of the case's total time set isRest and round.
+//   - A wait for another office sets visit and reason.
+//   - A step can be split in two, if a parent case extends it or a head takes it back from another office. The second
+//     part sets only visit.
+//   - Time outside any step sets gap.
 type rowKey struct {
 	step   string
 	first  *StateVisit
@@ -56,13 +72,16 @@ type rowKey struct {
 	gap gapKey
 }
 
-// gapKey identifies a gap, which rulings may have split into several spans.
+// gapKey identifies a gap, so that its spans can be totalled in one [Row]. A gap is a period outside any step, such as
+// the time before an application was entered. It consists of several spans if a unit head has excused or reassigned
+// part of it.
 type gapKey struct {
 	isGap bool
 	start int // the index of its first span
 }
 
-// addRows puts every span but those of waiting into its row.
+// addRows groups a.Spans into a.Rows, roughly one row per step, and totals each row's Used time. Spans whose Reason is
+// Waiting, such as a wait for the applicant, belong to no row.
 func (a *Breakdown) addRows() {
 	rows := map[rowKey]*Row{}
 	gapStart := 0
@@ -71,7 +90,7 @@ func (a *Breakdown) addRows() {
 		if i > 0 && !span.isSameGap(&a.Spans[i-1]) {
 			gapStart = i
 		}
-		if span.Reason == Waiting { // the time is nobody's, so it must not use up the allowance of a step
+		if span.Reason == Waiting { // nobody is responsible, so this time must not use up a step's budget
 			continue
 		}
 
@@ -85,15 +104,18 @@ func (a *Breakdown) addRows() {
 
 		row.Spans = append(row.Spans, span)
 		row.Used += span.Time
-		// A gap has no visit, and a working step keeps the row of its own work.
+		// Link the visit (one stay in a state) to its row. Time outside any step has no visit. Time spent waiting for
+		// another office's overdue opinion has a separate row, and the visit must keep pointing to the row of its own
+		// work.
 		if span.Visit != nil && !span.AwaitsLateOffice() {
 			span.Visit.Row = row
 		}
 	}
 }
 
-// RowOf returns the row of one of the account's spans, or nil for one of waiting. A visit that has waited for another
-// office may have several rows.
+// RowOf returns the row that contains span, which must point into a.Spans. It returns nil if the span's Reason is
+// Waiting. The result can differ from span.Visit.Row, because a visit that waited for another office may have several
+// rows.
 func (a *Breakdown) RowOf(span *Span) *Row {
 	for _, row := range a.Rows {
 		if slices.Contains(row.Spans, span) {
@@ -107,7 +129,10 @@ func (s *Span) isSameGap(other *Span) bool {
 	return s.Correction == other.Correction && s.Entry == other.Entry && s.Unruled == other.Unruled
 }
 
-// keyOf returns the key of a span's row. A ruling changes whose time a span is, but not its row.
+// keyOf returns the key of the [Row] in which a span is totalled.
+//
+// A span outside any step belongs to a gap, and gapStart must then be the index of that gap's first span. Otherwise
+// gapStart is ignored. A unit head's decision to excuse or reassign the time does not affect the key.
 func keyOf(span *Span, gapStart int) rowKey {
 	visit := span.Visit
 	reason := span.Unruled.Reason
@@ -115,9 +140,11 @@ func keyOf(span *Span, gapStart int) rowKey {
 	switch {
 	case visit == nil:
 		return rowKey{gap: gapKey{isGap: true, start: gapStart}}
-	case reason == Outside || reason == Asked: // the other office did not choose to be asked again
+	// Give each wait for another office its own row. Repeated waits must not share a time budget, because that office
+	// did not choose to be asked again.
+	case reason == Outside || reason == Asked:
 		return rowKey{visit: visit, reason: reason}
-	case span.ProlongsWait(): // it shares no allowance with any step
+	case span.ProlongsWait(): // shares no time budget with any step
 		return rowKey{visit: visit, reason: reason}
 	case !visit.splitAt.IsZero():
 		return rowKey{visit: visit}
@@ -127,8 +154,8 @@ func keyOf(span *Span, gapStart int) rowKey {
 	return rowKey{step: visit.Step, first: visit.first, round: visit.round}
 }
 
-// chargeRows finds the excess of each row, and divides it. It goes in order, because the allowance of a row may depend
-// on the earlier ones.
+// chargeRows computes each row's time budget and overrun, and charges the overrun to the parties responsible. It
+// processes the rows in order, because a row's budget may depend on earlier rows.
 func (a *Breakdown) chargeRows() {
 	for i, row := range a.Rows {
 		if row.IsAsked() {
@@ -142,16 +169,19 @@ func (a *Breakdown) chargeRows() {
 	}
 }
 
-// setBudget sets the time that a row was allowed, if it has any limit.
+// setBudget computes the time allowed for a row's step, and stores it in row.Allowed. It leaves row.HasBudget false if
+// no time limit applies. The second argument lists the preceding rows, whose Overrun must already be set.
 func (a *Breakdown) setBudget(row *Row, earlier []*Row) {
 	last := row.Spans[len(row.Spans)-1]
-	// No time is allowed for a gap, for prolonging a wait, or to an office past its date, so all of it is excess.
+	// Three kinds of row have a budget of zero, so that all of their time is overrun: time outside any step, extra
+	// waiting that the case's own unit caused, and a wait for another office's overdue opinion.
 	if last.Visit == nil || last.ProlongsWait() || last.AwaitsLateOffice() {
 		row.HasBudget = true
 		return
 	}
 
-	// A later visit was given only what the earlier ones had left, so what they spent in this row is added back.
+	// The case may have visited the step several times, and each visit's timer had only what the earlier visits left.
+	// Add back what they spent, to get the budget of the whole row.
 	for _, span := range row.Spans {
 		if !span.Visit.Due.IsZero() {
 			row.Allowed = max(row.Allowed, row.spentBefore(span.Visit)+span.Visit.allowed)
@@ -159,35 +189,43 @@ func (a *Breakdown) setBudget(row *Row, earlier []*Row) {
 		}
 	}
 
-	// Work that has no limit of its own must still be done by the applicant's due date. Otherwise a case could be
-	// shelved in such a step at nobody's cost. Without such a date there is no total, and so no rest to give.
+	// Work with no limit of its own must still be done by the applicant's due date, so give it the remainder of the
+	// case's total time. Otherwise a case could sit in such a step with nobody charged. total is nil if the case has no
+	// due date.
 	isUnlimitedWork := !row.HasBudget && last.Wait == ""
 	row.getsRest = last.Visit.total != nil && (last.Visit.isRest || isUnlimitedWork)
 	if row.getsRest {
 		row.Allowed = a.restOfTotal(last.Visit.total, last, earlier)
 		row.HasBudget = true
 
-		// A later return to an earlier step must not take away time that these steps were shown, and have kept to.
+		// A later return to an earlier step can shrink the remainder. If this row's work was finished by the case's due
+		// date, do not let that give it an overrun.
 		if last.Visit.first != nil && !last.To.After(last.Visit.total.Due) {
 			row.Allowed = max(row.Allowed, row.Used)
 		}
 	}
 
-	// A request for an overdrawn step has a minute only because a timer cannot have less.
+	// This case may be a request to carry out a step of its parent. If the parent had already exceeded that step's
+	// budget, the request got one minute only because a timer cannot have less. Its real budget is zero.
 	if a.history.Case.Balance.IsOverdrawn() && row.Allowed <= time.Minute {
 		row.Allowed = 0
 	}
 }
 
-// spentBefore returns how much of the row's allowance was spent before one of its visits.
+// spentBefore returns how much of the row's time budget was already used when the given visit began. A case can visit a
+// step several times, and those visits share one row and one budget. Time used before the row's first visit belongs to
+// other rows, and is excluded.
 func (r *Row) spentBefore(visit *StateVisit) time.Duration {
 	opening := r.Spans[0].Visit.balance
 	spentElsewhere := min(opening.Used, opening.Allowed)
 	return time.Duration(visit.balance.Spent()-spentElsewhere) * time.Minute
 }
 
-// restOfTotal returns the total, less what earlier steps used of it within their allowances. Their excess is not taken
-// off, so that their delay does not shorten the rest. last is the last span of the row that gets the rest.
+// restOfTotal returns the time budget of a step that gets whatever remains of the case's total time. The arguments are
+// the timer for the whole case, the last span of the step's row, and the preceding rows.
+//
+// Earlier overruns are not subtracted, so that one step's delay does not shorten another's budget. For example, if the
+// total is 40 hours and an earlier step used 20 hours of a 16-hour budget, the result is 24 hours.
 func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) time.Duration {
 	cal := a.history.Calendar
 	usedOfTotal := func(span *Span) time.Duration {
@@ -203,8 +241,8 @@ func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) ti
 		}
 
 		taken := min(used, row.Used-row.Overrun)
-		// The excess of a wait for requests may include the time of earlier waits, and taken is then negative. That
-		// gives their time back, but only as far as it was taken off this total.
+		// The overrun of a wait for requests may include time from earlier waits, which makes taken negative. Give that
+		// time back, but no more than those waits subtracted from this total.
 		if row.IsAsked() {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken
@@ -212,8 +250,8 @@ func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) ti
 		rest -= taken
 	}
 
-	// A wait such as a public posting is in no row, but it is a step, and may have used some of the total. If it has a
-	// limit, its spans together are taken off only up to that, like those of a row. A gap has no visit, and is no step.
+	// A waiting step, such as a public notice period, has no row but may still use some of the total. Subtract its time
+	// too, up to its own limit if it has one. Skip gaps, which have no visit and are not steps.
 	waited := map[*StateVisit]time.Duration{}
 	for i := 0; &a.Spans[i] != last; i++ {
 		span := &a.Spans[i]
@@ -231,14 +269,15 @@ func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) ti
 	return max(rest, 0)
 }
 
-// charge sets the excess of a row that is no wait for requests, and divides it.
+// charge sets r.Overrun to the time used beyond r's budget, and divides it among the parties responsible in r.Charges.
+// It must not be used for a wait for requests; see [Breakdown.chargeToRequests].
 func (r *Row) charge() {
 	if r.HasBudget {
 		r.Overrun = max(r.Used-r.Allowed, 0)
 	}
 
-	// Nobody in the unit could have used ruled or vacant time, so that takes the excess first. The time before a pass
-	// comes next, because the receiver had to start again without it.
+	// Charge the overrun first to time that nobody in the unit could use (ruled or vacant). Next charge the time before
+	// the case was passed on, because the receiver had to start again with that much less time.
 	unusable, passed, kept := r.Weights()
 	first := min(r.Overrun, unusable.Total())
 	second := min(r.Overrun-first, passed.Total())
@@ -252,8 +291,14 @@ func (r *Row) charge() {
 	}
 }
 
-// Weights returns the time by which the excess of a step is divided: the ruled and vacant time of each party, its other
-// time before the case was passed on, and the remainder. Only that has officers merged into their units.
+// Weights returns how long each party had the case in r's step, for use in dividing up an overrun (time over budget).
+// The time falls into three groups, and an overrun is charged to them in this order:
+//
+//   - unusable is time when nobody was available to do the work, or time that a unit head has excused or charged to a
+//     unit.
+//   - passed is any other time before the case was last forwarded or released in this step.
+//   - kept is the rest. In this group, officers' time counts as their unit's; [Row.chargeOfficers] works out their part
+//     later.
 func (r *Row) Weights() (unusable, passed, kept Charges) {
 	for _, span := range r.Spans {
 		switch {
@@ -268,7 +313,9 @@ func (r *Row) Weights() (unusable, passed, kept Charges) {
 	return unusable, passed, kept
 }
 
-// TimeOf returns the time of a party in the row, before the case was passed on and otherwise.
+// TimeOf returns the working time that the given party spent in r's step, in two parts. The first part is the time
+// before the case was last forwarded or released to somebody else within the step. The second is the time after that,
+// or all the time if the case was never passed on.
 func (r *Row) TimeOf(party Party) (passed, kept time.Duration) {
 	for _, span := range r.Spans {
 		switch {
@@ -282,9 +329,14 @@ func (r *Row) TimeOf(party Party) (passed, kept time.Duration) {
 	return passed, kept
 }
 
-// addHoldings gives the visits their holdings, with the excess that officers have for passing the case on.
+// addHoldings records how long each officer held the case in r's step, in the Holdings of each visit to that step.
+//
+// An officer who forwarded or released the case may already be charged, in r.Charges, with part of the overrun (time
+// over budget). addHoldings records that part too. It must therefore be called before [Row.chargeOfficers], which adds
+// other charges for officers.
 func (r *Row) addHoldings() {
-	// An officer's earliest hours are the uncharged ones, as they are without a pass.
+	// The uncharged map holds the part of each party's time, before it passed the case on, that was within budget.
+	// Treat an officer's first hours as that part and the later hours as overrun, as chargeOfficers does.
 	uncharged := map[Party]time.Duration{}
 	for _, charge := range r.Charges {
 		passed, _ := r.TimeOf(charge.Party)
@@ -297,7 +349,7 @@ func (r *Row) addHoldings() {
 		}
 		holding := span.holding()
 		holding.Until = span.To
-		if span.Reason == Ruled { // the officer has the holding, but not its time
+		if span.Reason == Ruled { // a head excused or reassigned this time, so do not count it against the officer
 			continue
 		}
 
@@ -309,8 +361,16 @@ func (r *Row) addHoldings() {
 	}
 }
 
-// chargeOfficers moves to each officer what they held beyond the whole allowance, in all visits since the last pass.
-// The unit's part always covers that. The remainder stays with the unit, whose head decides who gets a case and when.
+// chargeOfficers moves part of r's overrun (time over budget) from a unit to its officers. An officer is charged only
+// for personally holding the case longer than the step's whole time budget. The unit keeps the rest, because its head
+// decides who gets a case and when.
+//
+// For example, with a budget of 32 hours, one officer holds the case for 60 hours and another for 20. Of the 48 hours
+// of overrun, the first officer is charged 28 and the unit keeps 20. The unit's charge never becomes negative.
+//
+// An officer's time is summed over all visits to the step since the case was last forwarded or released. The sum
+// restarts with a visit that began under old rules, which showed the officer the step's whole limit again
+// (wasShownWholeLimit).
 func (r *Row) chargeOfficers() {
 	held := map[Party]time.Duration{}
 	for i, span := range r.Spans {
@@ -330,7 +390,8 @@ func (r *Row) chargeOfficers() {
 	}
 }
 
-// holding returns the holding to which an officer's span belongs, and adds it to the visit if need be.
+// holding returns the record of how long the span's officer held the case during s.Visit, one stay of the case in a
+// state. If there is no such record yet, holding appends one to s.Visit.Holdings.
 func (s *Span) holding() *Holding {
 	visit, officer := s.Visit, s.Unruled.Party
 	i := slices.IndexFunc(visit.Holdings, func(h Holding) bool { return h.Officer == officer })
@@ -341,7 +402,10 @@ func (s *Span) holding() *Holding {
 	return &visit.Holdings[i]
 }
 
-// startOfOverrun returns, to the minute, the instant after which the time of a row is excess, or zero if it has none.
+// startOfOverrun returns the time, to the minute, at which a step began to exceed its time budget. The row totals the
+// step's time. The result is zero if the step has no overrun.
+//
+// Time that an extension granted after the overrun had begun (row.regained) does not postpone the result.
 func (a *Breakdown) startOfOverrun(row *Row) time.Time {
 	if row.Overrun == 0 {
 		return time.Time{}
@@ -357,8 +421,8 @@ func (a *Breakdown) startOfOverrun(row *Row) time.Time {
 			return span.From
 		}
 
-		// The span has more working time than this, so the count ends within it. If Due fails, as for a span that
-		// begins before the calendar does, the start of the span stands in.
+		// The span has more working time than left, so the budget runs out within it. If Due fails, as for a span that
+		// begins before the calendar does, fall back to the start of the span.
 		minutes := calendar.Limit{N: int64(left / time.Minute), Unit: calendar.WorkingMinute}
 		at, _, _ := a.history.Calendar.Due(minutes, span.From, nil)
 		return calendar.Later(at, span.From)

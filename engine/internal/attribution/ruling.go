@@ -7,17 +7,22 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// ruling is a ruling that has not been revoked.
+// ruling is a unit head's decision to excuse a period of a case, or to charge that period to a unit. Revoked rulings
+// are not represented.
 type ruling struct {
 	entry *journal.Entry
-	// terms are those of the entry, except that the ruling of a replaced case ends with the void.
+	// terms is a copy of entry.Ruling. If the ruling was made in a voided case that this case replaces, the period ends
+	// no later than the void.
 	terms journal.Ruling
-	// district is that of the unit which it charges.
+	// district is the district of the unit in terms.Charge.
 	district string
 }
 
-// IsCoveredBy reports whether a ruling applies to some of the span. It applies to no wait that is nobody's time, to no
-// wait for requests, whose own journals take their rulings, and to no backlog.
+// IsCoveredBy reports whether a ruling applies to at least part of s. A ruling is a unit head's decision to excuse a
+// period or charge it to a unit. If r.HeldBy names an officer, the ruling applies only to that officer's time.
+//
+// Rulings never apply to time for which no office is responsible (the reasons Waiting and Backlog). Nor do they apply
+// to a wait for a child case (Asked), because such a ruling must be made in the child case.
 func (s *Span) IsCoveredBy(r *journal.Ruling) bool {
 	switch s.Unruled.Reason {
 	case Waiting, Asked, Backlog:
@@ -28,14 +33,16 @@ func (s *Span) IsCoveredBy(r *journal.Ruling) bool {
 	return overlaps && (r.HeldBy == "" || r.HeldBy == s.Unruled.Party.Officer)
 }
 
-// applyRulings splits the spans where rulings begin and end, and gives each its Attribution. Where rulings overlap, the
-// later applies.
+// applyRulings sets the Cause of every span, taking account of rulings (a head's decisions to excuse a period or charge
+// it to a unit). It returns the spans, split wherever a ruling begins or ends. Where rulings overlap, the most recent
+// ruling wins. Both arguments are modified.
 func applyRulings(spans []Span, rulings []ruling) []Span {
 	for i := range spans {
 		spans[i].Cause = spans[i].Unruled
 	}
 
-	// A replaced case may have got a ruling after its replacement did.
+	// The rulings may come from two journals: this case's, and that of a voided case which it replaces. They can
+	// interleave, so sort them by time.
 	slices.SortStableFunc(rulings, func(a, b ruling) int { return a.entry.At.Compare(b.entry.At) })
 	for _, r := range rulings {
 		spans = r.apply(spans)
@@ -43,7 +50,8 @@ func applyRulings(spans []Span, rulings []ruling) []Span {
 	return spans
 }
 
-// apply returns the spans after one ruling.
+// apply returns a copy of spans with the ruling applied. The time that the ruling covers is excused, or is charged to
+// the unit that the ruling names. Spans are split where that time begins and ends.
 func (r ruling) apply(spans []Span) (all []Span) {
 	terms := &r.terms
 	party := Party{Kind: ExcusedParty}

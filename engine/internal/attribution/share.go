@@ -9,15 +9,18 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Share is a party's part of the lateness of a case. The shares add up to at least the lateness, and to more if other
-// steps were quick.
+// Share is the delay that one party, such as an officer or a unit, caused in a late case. A case's shares add up to at
+// least its lateness, and may add up to more. For example, if one step runs 3 hours over and another finishes 2 hours
+// early, the share is 3 hours although the case is only 1 hour late.
 type Share struct {
 	Charge
-	// Fraction is its part of all shares together, in millionths; see [Whole]. The fractions add up to one exactly.
+	// Fraction is this share's proportion of all the case's shares, in millionths. The fractions add up to exactly
+	// [Whole].
 	Fraction int64
 }
 
-// addShares sets Missed, Lateness and Shares.
+// addShares works out whether the case is late and, if so, how much of the delay each party caused. It sets a.Missed,
+// a.Lateness and a.Shares. The Charges of a.Rows must already be set.
 func (a *Breakdown) addShares() {
 	for _, timer := range a.caseTimers() {
 		a.addMissed(timer)
@@ -36,17 +39,18 @@ func (a *Breakdown) addShares() {
 			charges.Add(charges.partyOfShare(charge.Party), charge.Time)
 		}
 	}
-	// Lateness that no excess explains is the procedure's, as when the limits of its steps do not fit into the total.
+	// Charge any remaining lateness to the procedure itself. This happens, for example, if the steps' time limits add
+	// up to more than the case's limit.
 	charges.Add(Party{Kind: ProcedureParty}, max(a.Lateness-charges.Total(), 0))
 
 	total := charges.Total()
-	// The case is late by no working time, and no excess counts towards that, so there is nothing to divide.
+	// The due date has passed, but no working time has been lost yet, so there is nothing to divide.
 	if total == 0 {
 		a.Shares = []Share{{Charge: Charge{Party: a.nextToBeCharged()}, Fraction: Whole}}
 		return
 	}
 
-	// Rounding the running sum, and not each part, makes the fractions add up.
+	// Round the running sum rather than each share, so that the fractions add up exactly.
 	var before time.Duration
 	for _, charge := range charges {
 		fraction := millionths(before+charge.Time, total) - millionths(before, total)
@@ -56,9 +60,12 @@ func (a *Breakdown) addShares() {
 	slices.SortStableFunc(a.Shares, func(x, y Share) int { return cmp.Compare(y.Time, x.Time) })
 }
 
-// partyOfShare returns the party under which a charge joins the shares so far. A party that was charged through several
-// requests has one share for them all, which names the first. Its time in the case itself stays a share apart, because
-// only that is answered for here; see [Account.IsOwn].
+// partyOfShare merges the delays that one party caused in several child cases, so that the party gets a single share of
+// the lateness. Party.Request says in which child case a delay arose. If c already has a party that differs from p only
+// in its Request, partyOfShare returns that party. Otherwise it returns p.
+//
+// A delay in the case itself has an empty Request, and is never merged with a delay in a child case. [Breakdown.IsOwn]
+// needs to tell the two apart.
 func (c Charges) partyOfShare(p Party) Party {
 	for _, earlier := range c {
 		same := p
@@ -70,14 +77,18 @@ func (c Charges) partyOfShare(p Party) Party {
 	return p
 }
 
-// caseTimers returns the timers that limit the whole case.
+// caseTimers returns the timers that decide whether the case as a whole is late. These are the timers that the
+// procedure declares, and not the timer of the current step. The exception is a child case (a request to another
+// office) with no declared timers, whose step timer limits the whole request.
 func (a *Breakdown) caseTimers() []sla.Timer {
 	c := a.history.Case
 	if c.IsStepTimer(sla.StepTimer) {
 		return c.Timers
 	}
 
-	// The limit of a wait is the time that somebody else has. The past limits are only those of work.
+	// Only such a child case gets here. If it is in a waiting state, ignore the current due date, because that limit
+	// applies to whoever is being waited for. The timer's earlier limits applied to the office's own work, so they
+	// still count.
 	visit := c.StepTimer
 	if last := a.lastVisit(); last != nil && last.State != nil && !last.State.Works() {
 		visit.Due = time.Time{}
@@ -92,10 +103,11 @@ func (a *Breakdown) lastVisit() *StateVisit {
 	return a.Visits[len(a.Visits)-1]
 }
 
-// addMissed adds the limits of a timer that ran out, and their lateness.
+// addMissed appends to a.Missed the time limits of timer that have expired. It also adds to a.Lateness the working time
+// by which they were exceeded.
 func (a *Breakdown) addMissed(timer sla.Timer) {
-	// An extension replaces the limit of a run with one that has the same start. If both were missed, the time for
-	// which both were late counts once.
+	// An extension replaces a limit with a longer limit that has the same start. If both were missed, count the
+	// overlapping lateness only once.
 	var countedUntil time.Time
 	for _, limit := range timer.Missed(a.until) {
 		a.Missed = append(a.Missed, limit)
@@ -104,7 +116,9 @@ func (a *Breakdown) addMissed(timer sla.Timer) {
 	}
 }
 
-// CountsTowardsLateness reports whether a missed limit was running during a row, so that its charges are in the shares.
+// CountsTowardsLateness reports whether a row, which totals the time of one step or wait, may have made the case late.
+// That is so if any of the row's working time passed while a time limit that the case missed was running. Only the
+// overruns of such rows are included in a.Shares, the division of blame for the lateness.
 func (a *Breakdown) CountsTowardsLateness(row *Row) bool {
 	for _, limit := range a.Missed {
 		for _, span := range row.Spans {
@@ -118,23 +132,29 @@ func (a *Breakdown) CountsTowardsLateness(row *Row) bool {
 	return false
 }
 
-// nextToBeCharged returns whom a second of lateness would have been charged to. A case can be late by no working time:
-// on the evening of its due date, or if a timeout ended it then. It is still somebody's lateness.
+// nextToBeCharged returns the party to blame for a case that is late by zero working time. This happens on the evening
+// after a due date passes, or if a timeout ended the case exactly at its due date. The result is the party that would
+// have been blamed if the case had taken one more working second.
+//
+// a.Missed must not be empty.
 func (a *Breakdown) nextToBeCharged() Party {
 	span := a.SpanBefore(a.Missed[0].Due)
-	// Only a party to a step can be at its limit. If the due date fell outside the spans, in a gap or in nobody's time,
-	// the procedure gets the share, as it does for any lateness that no excess explains.
+	// If the case was in no step at the due date, or nobody was responsible for it, no party could exceed a time
+	// budget. Charge the procedure, as addShares does for unexplained lateness.
 	if span == nil || span.Visit == nil || span.Party == (Party{}) {
 		return Party{Kind: ProcedureParty}
 	}
 
-	// The same holds if the step has no limit or still had time left, because another second would have been no excess.
+	// The row totals the step's time. Charge the procedure too if the step has no limit or still had time left, because
+	// another second would not have exceeded its budget.
 	row := a.RowOf(span)
 	if !row.HasBudget || row.Used < row.Allowed {
 		return Party{Kind: ProcedureParty}
 	}
 
-	// The order is that of Row.charge.
+	// Choose in the order in which Row.charge divides an overrun. First comes unusable time, when nobody could work or
+	// which a unit head has excused or charged to a unit. Next are those who passed the case on. Last is the officer
+	// who holds the case, if they alone used the whole budget, or else their unit.
 	unusable, passed, _ := row.Weights()
 	_, held := row.TimeOf(span.Party)
 	switch {

@@ -8,75 +8,84 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Span is a period with one step, one reason and at most one party. From and To are whole seconds. They are equal only
-// if a unit had the case for no time at all in a visit.
+// Span is an interval of a case's time during which the step, the [Reason] and the responsible party stay the same.
+//
+// From and To are whole seconds. A span is empty only if it records a step that a unit finished in no time.
 type Span struct {
 	From, To time.Time
-	// Time is the working time from From to To.
+	// Time is the working time between From and To.
 	Time time.Duration
-	// Entry is the entry that began the period, or that records it in hindsight. For the time of a replaced case it is
-	// the opening, and IsReplaced is set.
+	// Entry is the sequence number of the journal entry that began the span, or that recorded it afterwards. IsReplaced
+	// is true if the span was inherited from a voided (cancelled) case that this case replaces. Entry is then 1.
 	Entry      int64
 	IsReplaced bool
 
-	// Visit is nil in a gap, when the journal showed nobody as the holder. Correction is then the kind of the entry
-	// that has made it one: ReceivedEarlier, Reopened or Voided. It is Moved for all documents that were entered late.
+	// Visit is the stay in a state that contains the span. It is nil for time outside any step, such as the time
+	// between receiving an application and entering it. Correction then gives the kind of entry that revealed this
+	// time: ReceivedEarlier, Reopened or Voided, or Moved if documents were entered late.
 	Visit      *StateVisit
 	Correction journal.Kind
-	// Assignee is who had the case on record, and Wait what it waited for. Wait is journal.WaitSuspended during a
-	// suspension.
+	// Assignee is who had the case according to the journal. Wait is what the case was waiting for, or "" if it was not
+	// waiting. During a suspension, Wait is journal.WaitSuspended.
 	Assignee journal.Assignee
 	Wait     string
-	// IsVacant reports that nobody could have done the holder's work, whether or not any was owed.
+	// IsVacant is true if no officer was available to do the assignee's work, even if no work was owed at the time.
 	IsVacant bool
-	// IsUnfilled reports that the post was vacant because nobody had the role at all, although the unit above had a head
-	// who could appoint somebody. It is false if those in the role were on leave, or had asked for this opinion.
+	// IsUnfilled is true if the span is vacant because nobody had been appointed to the role, although a head could
+	// have appointed somebody. It is false if the role had officers but none could act, as when all were on leave.
 	IsUnfilled bool
 
 	Cause
-	// Unruled is the Attribution without any ruling. Ruling is the entry of the ruling that applies, or nil.
+	// Unruled is what Cause would be without rulings (a head's decisions to excuse time or charge it to a unit). Ruling
+	// is the entry of the ruling that applies, or nil.
 	Unruled Cause
 	Ruling  *journal.Entry
 
-	// isPassedOn reports that the span lies before the last forward or release in its step.
+	// isPassedOn is true if the case was forwarded or released after this span, within the same step.
 	isPassedOn bool
 }
 
-// Cause says why the time of a span went by, and whose it is.
+// Cause says why the time in a [Span] was spent, and who is responsible for it.
 type Cause struct {
 	Reason Reason
 	Party  Party
 }
 
-// Reason says why the time of a span went by. The first that applies decides.
+// Reason says why the time in a [Span] was spent. If several of the constants below apply, the span gets the first.
 type Reason string
 
 const (
-	// Ruled means that a ruling covers the span. It is excused, or belongs to the unit that the ruling names.
+	// Ruled means that a unit head has made a ruling on the span, which either excuses the time or charges it to a
+	// unit.
 	Ruled Reason = "ruled"
-	// Backlog means that the case lay on paper before the district adopted the procedure.
+	// Backlog means that the application was waiting on paper before the district adopted the procedure.
 	Backlog Reason = "backlog"
 	// Unrecorded means that the case was entered late, had been ended by mistake, or was voided and not yet replaced.
-	// The span belongs to the unit that entered it, ended it or asked for the void.
+	// The responsible party is the unit that entered the case, ended it or asked to void it.
 	Unrecorded Reason = "unrecorded"
-	// Waiting means that the case was suspended, or waited for the applicant, a date or a program. It is nobody's.
+	// Waiting means that the case was suspended, or was waiting for the applicant, a date or a program. Nobody is
+	// responsible.
 	Waiting Reason = "waiting"
-	// Outside means that the case waited for an outside body, or for an office that no request had reached. A step that
-	// a head has recalled is no such wait, but the desk's work.
+	// Outside means that the case was waiting for an outside body, or for an office that had not yet received the
+	// request. It does not apply after a head has recalled the step from that office, because the front desk must then
+	// do the work.
 	Outside Reason = "outside"
-	// Asked means that the case waited for requests, which have accounts of their own. The span is nobody's.
+	// Asked means that the case was waiting for requests (child cases). The span has no party, because each request has
+	// its own breakdown.
 	Asked Reason = "asked"
-	// Vacant means that nobody who may do the work was in post and present. The span belongs to the unit above.
+	// Vacant means that no officer who may do the work was in post and present. The parent unit is responsible.
 	Vacant Reason = "vacant"
-	// Unassigned means that no officer held the case. The span belongs to the unit.
+	// Unassigned means that no officer held the case. The assigned unit is responsible.
 	Unassigned Reason = "unassigned"
-	// Leave means that the officer was on leave. The span belongs to the unit.
+	// Leave means that the officer who held the case was on leave. The officer's unit is responsible.
 	Leave Reason = "leave"
-	// Held means that an officer held the case. A unit's only officer in the role holds it without a claim.
+	// Held means that an officer held the case, and is responsible. If only one officer of the unit can do the step,
+	// that officer counts as holding the case without having claimed it.
 	Held Reason = "held"
 )
 
-// Step returns the latest name of the span's state, or "" in a gap.
+// Step returns the name of the state that the case was in during s, or "" if s is outside any step. If a migration has
+// since renamed the state, Step returns the new name.
 func (s *Span) Step() string {
 	if s.Visit == nil {
 		return ""
@@ -84,14 +93,16 @@ func (s *Span) Step() string {
 	return s.Visit.Step
 }
 
-// Periods returns the sorted, disjoint periods within [from, to) of the spans that match.
+// Periods returns the periods covered by the spans for which matches returns true, clipped to [from, to). The periods
+// are sorted and do not overlap.
 func (a *Breakdown) Periods(from, to time.Time, matches func(*Span) bool) []calendar.Pause {
 	var periods []calendar.Pause
 	for i := range a.Spans {
 		span := &a.Spans[i]
 		period := calendar.Pause{From: calendar.Later(span.From, from), To: calendar.Earliest(span.To, to)}
 
-		// The account ends at a whole second, but the state of its last span lasts to the end of the history.
+		// Let the last span of an unresolved case run to the end of the range. Its To was truncated to a whole second,
+		// but the situation that it describes continues.
 		if i == len(a.Spans)-1 && a.history.Resolved.IsZero() {
 			period.To = to
 		}
@@ -102,7 +113,8 @@ func (a *Breakdown) Periods(from, to time.Time, matches func(*Span) bool) []cale
 	return calendar.MergePauses(periods)
 }
 
-// SpanBefore returns the span in which the case was just before an instant, or nil.
+// SpanBefore returns the span that covers the moment just before the given time, or nil if there is none. Callers use
+// it to find who had the case when a due date passed.
 func (a *Breakdown) SpanBefore(at time.Time) *Span {
 	at = whole(at)
 	for i := range a.Spans {
@@ -113,7 +125,9 @@ func (a *Breakdown) SpanBefore(at time.Time) *Span {
 	return nil
 }
 
-// addSpans sets Spans and Visits, and starts Requests.
+// addSpans divides the case's time into a.Spans, which are intervals with at most one responsible party each. It is the
+// first stage of computing a breakdown. It also lists the case's stays in states in a.Visits, and its child cases in
+// a.Requests. [Breakdown.addRequests] later completes those requests.
 func (a *Breakdown) addSpans() {
 	var r recorder
 	r.record(a.history)
@@ -134,8 +148,10 @@ func (a *Breakdown) addSpans() {
 	a.IsIncomplete = r.lacksReplaced
 }
 
-// withoutEmpty removes the spans that took no time, except one for a unit whose whole stay in a step of work took none.
-// That unit has still done the step, and a loop that took no time is still a loop.
+// withoutEmpty returns the spans that have a non-zero length.
+//
+// There is one exception. If a unit finished a step in no time at all, one empty span is kept for it. Otherwise the
+// breakdown would not show that the unit did the step, or that the case looped through it.
 func withoutEmpty(spans []Span) []Span {
 	type stay struct {
 		visit *StateVisit
@@ -144,7 +160,7 @@ func withoutEmpty(spans []Span) []Span {
 
 	kept := make([]Span, 0, len(spans))
 	for len(spans) > 0 {
-		// Take the spans for which the case stayed in one visit and one unit.
+		// Take the consecutive spans that have the same visit and unit.
 		first := stay{spans[0].Visit, spans[0].Assignee.Unit}
 		n := 1
 		for n < len(spans) && first == (stay{spans[n].Visit, spans[n].Assignee.Unit}) {
@@ -158,8 +174,8 @@ func withoutEmpty(spans []Span) []Span {
 			}
 		}
 
-		// An empty gap or wait is no step that a unit has done, so nothing of it is kept. The span that stands for an empty
-		// stay shows how the stay ended, but names the entry that began it.
+		// If the whole group was empty, keep its last span, but give it the first span's entry. Keep nothing of a wait
+		// or of time outside any step, because no unit worked then.
 		last := spans[n-1]
 		if len(kept) == keptBefore && last.Visit != nil && last.Wait == "" {
 			last.Entry = spans[0].Entry
@@ -170,7 +186,8 @@ func withoutEmpty(spans []Span) []Span {
 	return kept
 }
 
-// joined joins each span to the one before it if they differ only in their times, as on either side of a note.
+// joined merges consecutive spans that differ only in their times, such as the spans before and after an officer adds a
+// note. The result reuses the array of spans.
 func joined(spans []Span) []Span {
 	all := spans[:0]
 	for _, span := range spans {
@@ -183,7 +200,11 @@ func joined(spans []Span) []Span {
 	return slices.Clip(all)
 }
 
-// continues reports whether a span says the same as the one before it. Each gap stays a span of its own.
+// continues reports whether s can be merged into the preceding span. All their fields must be equal, except for From
+// and To.
+//
+// Within a visit to a step, the spans may also begin with different journal entries. Outside any step (Visit is nil),
+// Entry must match, because it is what tells separate periods apart.
 func (s Span) continues(before Span) bool {
 	if s.Visit != nil {
 		s.Entry = before.Entry

@@ -14,21 +14,26 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// staffedSpan is a span during which the staff of the holding unit did not change.
+// staffedSpan is a [Span] (an interval of a case's time) together with the officer who held the case, and whether that
+// officer was on leave. [recorder.byStaff] splits spans so that neither fact changes within a span.
 type staffedSpan struct {
 	Span
-	// sample is an instant that stands for the whole span.
+	// sample is the instant at which the staff is looked up; see [sampleOf].
 	sample time.Time
-	// officer holds the case, by a claim or as the only one in the role. It is "" if nobody does.
+	// officer is the id of the officer who held the case, or "". If only one officer in the unit could take the case,
+	// that officer counts as holding it.
 	officer   string
 	isOnLeave bool
 }
 
-// byStaff splits a span wherever the organisation changes, or a vacancy or leave begins or ends. Unless the case is
-// suspended, it splits a wait only where a request reached its office, which may turn a wait for an outside body into
-// one for requests. c is the case as it stood then.
+// byStaff splits span wherever a change of staff could change who is responsible for the case. Such changes are a
+// reorganisation, and the start or end of a vacancy or of leave. The c parameter is the case during the span.
+//
+// While the case waits for somebody else, its own staff does not matter. The span is then split only where a child case
+// was opened at another office, because that office's handling explains the wait from then on.
 func (r *recorder) byStaff(span Span, c *casefile.Case) (parts []staffedSpan) {
-	// The staff do not matter while the holder waits for others. They do during a suspension, which the holder may end.
+	// Do not treat a suspension as a wait here. The assignee may end the suspension, so it matters whether anybody was
+	// available to do that.
 	if c.Awaited() != "" && !c.Suspended() {
 		for _, part := range split(span, r.arrivals()) {
 			parts = append(parts, staffedSpan{Span: part, sample: sampleOf(&part)})
@@ -49,11 +54,13 @@ func (r *recorder) byStaff(span Span, c *casefile.Case) (parts []staffedSpan) {
 	return parts
 }
 
-// byPresence is [recorder.byStaff] for a span in which the organisation does not change.
+// byPresence splits span wherever a vacancy or the officer's leave begins or ends. For each part, it records who held
+// the case and whether anybody could work on it. The c parameter is the case during the span. The district's
+// organisation must not change during the span.
 func (r *recorder) byPresence(span Span, c *casefile.Case) (parts []staffedSpan) {
 	org := r.history.ConfigLog.Organisation()
 	from := sampleOf(&span)
-	to := calendar.Later(span.To, from.Add(calendar.Tick)) // an empty span has its staff too
+	to := calendar.Later(span.To, from.Add(calendar.Tick)) // at least one tick, so that an empty span has staff too
 
 	officer := c.Assignee.Officer
 	if officer == "" {
@@ -79,25 +86,29 @@ func (r *recorder) byPresence(span Span, c *casefile.Case) (parts []staffedSpan)
 	return parts
 }
 
-// isUnfilled reports whether nobody has the role of a vacant post, although the unit above it has a head.
+// isUnfilled reports whether a post (a role in a unit) has no officers, although there is a head who could appoint one.
+// The appointing head is the head of the parent unit, or the unit's own head if it has no parent. Officers who are on
+// leave still fill their post.
 func isUnfilled(view *organisation.View, post journal.Assignee) bool {
 	hasOfficers := len(view.OfficersInRole(post.Unit, post.Role)) > 0
 	return !hasOfficers && unitAbove(view, post.Unit).Head != ""
 }
 
-// unitAbove returns the unit that fills a vacant post or names a substitute: the parent, or the top unit itself. The
-// vacant unit is in the view, because one that does not exist has no vacancy.
+// unitAbove returns the unit that must fill a vacancy in the given unit, or name a substitute. This is the parent unit,
+// or the unit itself if it has no parent. The vacant unit must exist in view.
 func unitAbove(view *organisation.View, vacant string) *organisation.Unit {
 	return view.Unit(cmp.Or(view.Unit(vacant).Parent, vacant))
 }
 
-// sampleOf returns the instant by which a span is judged. That is the end of its first second, because whatever
-// happened during that second counts from its start.
+// sampleOf returns the instant at which to look up the staff for span: the end of the span's first second, or span.To
+// if that is earlier. Spans are truncated to whole seconds, so a change of staff at 09:00:00.4 must count for a span
+// that starts at 09:00:00.
 func sampleOf(span *Span) time.Time {
 	return calendar.Earliest(span.From.Add(time.Second-calendar.Tick), span.To)
 }
 
-// split divides a span at those of some instants that lie inside it. It reorders the instants.
+// split cuts span at the given instants, each truncated to a whole second, and returns the parts in order. Instants
+// outside the span are ignored. It sorts instants in place.
 func split(span Span, instants []time.Time) (parts []Span) {
 	slices.SortFunc(instants, time.Time.Compare)
 	for _, at := range instants {
@@ -116,12 +127,13 @@ func contains(periods []calendar.Pause, at time.Time) bool {
 	return slices.ContainsFunc(periods, func(p calendar.Pause) bool { return !at.Before(p.From) && at.Before(p.To) })
 }
 
-// unnamedAgency stands for an outside body that the procedure does not name.
+// unnamedAgency is the title shown for an outside body that the procedure does not name.
 var unnamedAgency = i18n.T("another agency")
 
-// attribute returns the reason and the party of a span in which the case stood as c.
+// attribute decides why a span of a case's time was spent, and who is responsible for it. A unit head may later
+// override the result with a ruling. The c and m parameters are the case and its procedure during the span.
 func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefile.Case) Cause {
-	// A suspension is nobody's time, whoever holds the case and whatever it was waiting for.
+	// Nobody is responsible for a suspension, whoever holds the case and whatever it was waiting for.
 	if c.Suspended() {
 		return Cause{Reason: Waiting}
 	}
@@ -129,22 +141,25 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 	unit := r.unit(c.Assignee.Unit, span.sample)
 	switch awaited := c.Awaited(); {
 	case awaited == procedure.WaitsForAgency:
-		// The body may have been sent a request, which attributeWait looks for. If none is open, the time is the
-		// body's.
+		// Blame the outside agency. If the agency was asked through a child case that has reached it, attributeWait
+		// leaves the blame to that child case.
 		return r.attributeWait(&span.Span, Cause{Reason: Outside, Party: AwaitedBody(m, c)})
 	case awaited == procedure.WaitsForChild:
-		if r.isProlonged(&span.Span) { // the unit chose that date, so it answers unless another request is awaited
+		// The case is waiting for child cases, which ask other offices for work. An officer may have given such an
+		// office longer than this wait's own time limit. The officer's unit is responsible for the extra time, unless
+		// the case must wait for another child case anyway.
+		if r.isProlonged(&span.Span) {
 			return r.attributeWait(&span.Span, Cause{Reason: Unassigned, Party: unit})
 		}
 		return r.attributeWait(&span.Span, Cause{Reason: Asked})
-	case awaited != "": // no office answers for a wait for the applicant, a date or a program
+	case awaited != "": // a wait for the applicant, a date or a program
 		return Cause{Reason: Waiting}
-	case span.IsVacant: // nobody in the unit could do the work, and it was for the unit above to arrange cover
+	case span.IsVacant: // nobody in the unit could do the work, and the parent unit should have arranged cover
 		unit.Unit = unitAbove(r.history.ConfigLog.Organisation().At(span.sample), unit.Unit).ID
 		return Cause{Reason: Vacant, Party: unit}
-	case span.officer == "": // no one officer had the case, so the unit answers for it
+	case span.officer == "": // no officer had the case, so the unit is responsible
 		return Cause{Reason: Unassigned, Party: unit}
-	case span.isOnLeave: // the officer could not work, and the unit left the case with them
+	case span.isOnLeave: // the unit left the case with an officer who could not work
 		return Cause{Reason: Leave, Party: unit}
 	}
 
@@ -152,7 +167,8 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 	return Cause{Reason: Held, Party: officer}
 }
 
-// AwaitedBody returns the party of a case that waits for an outside body.
+// AwaitedBody returns the outside body for which c is waiting, as a [Party]. If the procedure does not name the body,
+// its title is "another agency".
 func AwaitedBody(m *procedure.Machine, c *casefile.Case) Party {
 	return Party{Kind: OutsideParty, Agency: cmp.Or(history.AgencyOf(m, c), unnamedAgency)}
 }

@@ -13,72 +13,90 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// StateVisit is one stay of a case in a state. The time after the requested documents have arrived is a visit of its own,
-// because the limit of the wait was the applicant's. So is the time that a parent grants to a step that is overdue,
-// and the time for which the desk has a step that was recalled from another office.
+// StateVisit is one visit of a case to a state, from entering the state to leaving it. It records the visit's time
+// budget, which is the working time that the visit was allowed.
+//
+// A new visit also begins without a change of state in three situations, because the earlier time limit no longer fits:
+//
+//   - the applicant has supplied the requested documents;
+//   - the parent case grants more time to an overdue step;
+//   - a unit head takes the step back from another office, which leaves the work to the front desk.
 type StateVisit struct {
-	// Case is the id of the case in whose journal the visit is: that of the account, or one that it replaces.
+	// Case is the id of the case that made the visit: the breakdown's own case, or a voided case that it replaces.
 	Case string
-	// Step is the name of the state after all migrations.
+	// Step is the name of the state, as renamed by any later migrations.
 	Step string
-	// State is that state in Machine, the version under which the visit ended. Both are nil for an observed case.
+	// State is the state's definition in Machine, the procedure version in use at the end of the visit. Both are nil
+	// for a case read from another system's log.
 	State   *procedure.State
 	Machine *procedure.Machine
-	// End is the move that ended the visit, or nil. It may be an entry of a replaced case.
+	// End is the entry of the transition that ended the visit, or nil. It may belong to a replaced case.
 	End *history.Entry
-	// Expiries are the sequence numbers of the entries that record the visit as overdue.
+	// Expiries holds the sequence numbers of the entries that record the visit as overdue.
 	Expiries []int64
-	// Due is the due date of the visit after all recounts, or zero if it has none. It is later than the date that the
-	// holder was shown if the total had cut the published time of the step short.
+	// Due is the visit's due date after any recalculations, or zero if it has none. It is later than the date shown to
+	// the assignee if the case's total limit cut the step's published time short.
 	Due time.Time
 
-	// Row is nil if all of the visit is waiting, or comes after the result.
+	// Row is the row of the time breakdown that includes this visit's time. It is nil if the whole visit was spent
+	// waiting, or came after the result.
 	Row *Row
-	// Holdings has the time of each officer who held the case in the visit.
+	// Holdings lists how long each officer held the case during the visit.
 	Holdings []Holding
 
-	// allowed is the working time until Due.
+	// allowed is the visit's time budget: the working time until Due.
 	allowed time.Duration
-	// extensions are those that the case got during the visit.
+	// extensions lists the extensions of time limits that were granted during the visit.
 	extensions []extension
-	// balance is that of the step's timer, unless splitAt is set.
+	// balance says how much of the step's budget earlier visits had used. It is not set if splitAt is set.
 	balance sla.Balance
-	// first is the visit that began the allowance which this one uses. It is nil if that visit had no limit or was
-	// entered under rules edition 4. Such visits share one row for their step and round.
+	// first is the earliest of the visits that share this visit's time budget, because a case that returns to a step
+	// gets only the time left over. It is nil if that visit had no limit or has wasShownWholeLimit set. Visits with a
+	// nil first are totalled together if they have the same Step and round.
 	first *StateVisit
-	// isDated reports that the visit lasts until a date, and isOffTimer that the total does not run during it. Neither
-	// is set under rules edition 4.
+	// isDated is true if the step's limit is a fixed date. isOffTimer is true if the timer for the applicant's due date
+	// was not running when the visit began. Neither is set if wasShownWholeLimit is true.
 	isDated, isOffTimer bool
-	// wasShownWholeLimit is set under rules edition 4. An officer who kept to that limit is not charged by name.
+	// wasShownWholeLimit is true if the visit began under an old edition (4) of the engine's rules, which gave even a
+	// repeated visit the step's whole limit. An officer who kept to that limit is not charged personally.
 	wasShownWholeLimit bool
-	// splitAt is set if the visit is the remainder of a step, and so is allowed only the time from then until Due. It is
-	// when the parent granted more time to an overdue step, or when a head recalled the step from another office.
+	// splitAt is the start of the visit, if it began because the parent case extended an overdue step, or because the
+	// step was taken back from another office. Such a visit is allowed only the time from splitAt until Due. For any
+	// other visit, splitAt is zero.
 	splitAt time.Time
-	// formerDue is the due date that an extension has replaced. If it is after splitAt, as after a return, the remainder
-	// is allowed only the time from then.
+	// formerDue is the due date that the parent's extension replaced. If it is after splitAt, as can happen on a
+	// repeated visit, the time budget starts at formerDue.
 	formerDue time.Time
-	// round grows whenever a timer of the case starts afresh, and with each reissue, even if that starts no timer.
+	// round increases whenever one of the case's timers restarts, and whenever the result is withdrawn for reissue.
+	// Visits in different rounds do not share a time budget.
 	round int
-	// isRest reports that the step gets the rest of the total. total is the timer of the applicant's due date, or nil.
+	// total is the timer for the applicant's due date, or nil. isRest is true if the step has no fixed time budget, but
+	// gets whatever time remains on that timer.
 	isRest bool
 	total  *sla.Timer
 }
 
-// Holding is the time for which one officer held a case in one visit.
+// Holding records how long one officer held a case during one visit to a state.
 type Holding struct {
 	Officer Party
-	// Held leaves out leave and ruled time. Excess is the part of it that the row charges to the officer.
+	// Held is the working time for which the officer held the case. It excludes leave, and time that a unit head has
+	// excused or charged to a unit. If the step took longer than its time budget, Overrun is the part of Held that is
+	// blamed on the officer.
 	Held, Overrun time.Duration
-	// Until is the end of the officer's last span.
+	// Until is the last time at which the officer held the case during the visit.
 	Until time.Time
 }
 
-// visitKey identifies a visit in one journal. Its number alone would not: a reopening may give it to another visit.
+// visitKey identifies one visit of a case to a state. The number field is the case's count of visits so far. That is
+// not enough, because reopening a case can repeat a count, so the key also holds the time at which the step's timer
+// started. isSupplied becomes true when the applicant supplies missing documents, which begins a new visit in the same
+// state.
 type visitKey struct {
 	number     int
 	started    int64
 	isSupplied bool
-	// recalled is the id of the request whose recall has left the step to the desk, or "".
+	// recalled is set if the step was taken back from another office. It is the id of the child case in which that
+	// office was to do the step.
 	recalled string
 }
 
@@ -90,7 +108,8 @@ func visitKeyOf(c *casefile.Case) visitKey {
 	return key
 }
 
-// recallOf returns when an officer recalled the request with an id, or zero if none did.
+// recallOf returns the time at which a request to another office was taken back, or zero if it never was. Each such
+// request is a child case, and id is the id of that case.
 func recallOf(h *history.History, id string) time.Time {
 	for i := range h.Entries {
 		if e := &h.Entries[i]; e.Event == journal.EventRequestRecall && e.Child.ID == id {
@@ -100,13 +119,16 @@ func recallOf(h *history.History, id string) time.Time {
 	return time.Time{}
 }
 
-// visitOf returns the visit in which a case stands, and brings it up to date with that case.
+// visitOf returns the record of a case's visit to its current state, and appends a new record to r.visits if there is
+// none yet. Each call also updates the visit's step, due date and time budget (the working time that it is allowed).
+//
+// The c and m parameters are the case and its procedure at some point in the history.
 func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	key := visitKeyOf(c)
 	visit := r.ownVisits[key]
 	if visit == nil {
 		visit = &StateVisit{Case: r.history.Case.ID, round: restarts(c) + r.reissues}
-		if key.recalled != "" { // the desk answers only for the time since the step was recalled from the other office
+		if key.recalled != "" { // the step was taken back from another office, so count only the time since then
 			visit.splitAt = recallOf(r.history, key.recalled)
 		} else if r.history.Entries[c.Seq-1].Rules > journal.FirstRulesEdition {
 			r.followTimer(visit, c)
@@ -118,26 +140,28 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	}
 
 	visit.Step = c.State
-	if m == nil { // an observed case has no procedure, and so no limits
+	if m == nil { // a case read from another system's log has no procedure, and so no limits
 		return visit
 	}
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
-	// The remainder of a step, which has splitAt, is allowed the time until its due date, and not the rest of the
-	// total.
+	// isRest marks a step that gets whatever remains of the case's total time. That does not apply to a visit that
+	// began in the middle of the step (at splitAt), which has its own due date. Nor does it apply if the total time was
+	// not being counted when the visit began (isOffTimer).
 	visit.isRest = getsRestBy(visit.State, c.StepTimer.LimitIndex) && visit.splitAt.IsZero() && !visit.isOffTimer
-	// The timer may have no due date, as in a pause that has not ended. The visit then keeps the total that it had.
+	// total is the timer for the applicant's due date. Keep its previous value if it has no due date at present, as
+	// during an unfinished pause.
 	if total := totalOf(r.history, c); total != nil {
 		visit.total = total
 	}
 
-	// The timer has no due date if the step has no limit, or while a pause defers it; the visit then keeps any
-	// allowance that it had. Once the documents are supplied, the timer still has the applicant's limit, which is no
-	// allowance for the holder.
+	// Keep the previous budget if the step timer has no due date, because the step has no limit or is paused. Do the
+	// same once documents are supplied, because the timer then still has the applicant's limit rather than the
+	// assignee's.
 	if !c.StepTimer.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = budgetOf(r.history, m, c)
-		if !visit.splitAt.IsZero() { // the time before belongs to an earlier visit
+		if !visit.splitAt.IsZero() { // the time before the split belongs to an earlier visit
 			from := calendar.Later(visit.splitAt, visit.formerDue)
 			visit.allowed = running(r.history.Calendar, from, calendar.Later(from, visit.Due), c.StepTimer.Pauses)
 		}
@@ -145,7 +169,12 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	return visit
 }
 
-// followTimer lets the step's timer say whether the visit that a case has just begun has new time.
+// followTimer initialises a new visit to a state from the case's step timer. The c parameter is the case at the start
+// of the visit.
+//
+// When a case returns to a step, it may get only the time that its earlier visits left unused. The timer's Balance is
+// then non-zero, and followTimer sets visit.first to the first visit that shares this time. If the visit gets a fresh
+// time limit, visit.first is the visit itself.
 func (r *recorder) followTimer(visit *StateVisit, c *casefile.Case) {
 	if c.Supplied || c.StepTimer.Limit == (sla.Limit{}) {
 		return
@@ -165,14 +194,17 @@ func (r *recorder) followTimer(visit *StateVisit, c *casefile.Case) {
 			continue
 		}
 		visit.first = earlier.first
-		if !earlier.splitAt.IsZero() { // the row from before the split must keep its excess
+		// The earlier visit began when the step was extended or taken back from another office. Do not total the new
+		// visit with those before that point, so that their overrun is not erased.
+		if !earlier.splitAt.IsZero() {
 			visit.first = visit
 		}
 	}
 }
 
-// extendsOverdueStep reports whether an entry is a parent's extension that gives time to a step which was overdue, or
-// had an excess, at the instant at, when the extension takes effect.
+// extendsOverdueStep reports whether an entry records that the parent case gave more time to a step that was already
+// late. A step is late if its due date has passed, or if repeated visits have together exceeded its time limit. The at
+// parameter is when the extension takes effect.
 func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
 	isOfStep := func(change sla.Change) bool { return change.Timer == sla.StepTimer }
 	if e.Kind != journal.RequestChanged || !e.IsFromParent() || !slices.ContainsFunc(e.TimerChanges, isOfStep) {
@@ -183,10 +215,15 @@ func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
 	return !visit.Due.IsZero() && (at.After(visit.Due) || r.hasOverrunWithEarlierVisits(visit, at))
 }
 
-// hasOverrunWithEarlierVisits reports whether a return has found its step over the allowance, or has taken it there by
-// an instant. Under rules edition 4 the visit itself has a new due date, and so need not be overdue.
+// hasOverrunWithEarlierVisits reports whether a case that has returned to a step is over the step's time limit,
+// counting its earlier visits. For example, two earlier visits of 5 hours each exceed a limit of 8 hours. The visit
+// parameter is the current visit.
+//
+// Under the engine's current rules, visit.balance records whether the earlier visits exceeded the limit. Journals from
+// an old edition (4) of the rules have no balance. For those, the time of all the visits is added up here, until the
+// given instant.
 func (r *recorder) hasOverrunWithEarlierVisits(visit *StateVisit, at time.Time) bool {
-	if visit.isRest || !visit.splitAt.IsZero() { // its allowance is not that of a step
+	if visit.isRest || !visit.splitAt.IsZero() { // such a visit has only a due date, not the step's own limit
 		return false
 	}
 	if !visit.balance.IsZero() {
@@ -207,8 +244,11 @@ func (r *recorder) hasOverrunWithEarlierVisits(visit *StateVisit, at time.Time) 
 	return isReturn && used > max(allowed, visit.allowed)
 }
 
-// splitVisit ends the visit that an entry extends, and begins another at an instant. The first keeps the limits that it
-// had, so that the extension takes no excess off those who were late.
+// splitVisit ends the case's current visit to a state, and begins a new visit to the same state at the given time. It
+// is called with the entry in which a parent case gives more time to an overdue step.
+//
+// The first visit keeps the due dates from before the extension, both for the step and for the whole case (its total
+// field). Otherwise the extension would erase the delay of those who were late.
 func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 	overdue := r.visitOf(e.Machine, e.Before)
 	if overdue.total != nil {
@@ -222,7 +262,7 @@ func (r *recorder) splitVisit(e *history.Entry, at time.Time) {
 	r.visits = append(r.visits, rest)
 }
 
-// restarts returns how often the timers of a case have started afresh.
+// restarts returns the total number of times that c's timers have been restarted.
 func restarts(c *casefile.Case) (n int) {
 	for i := range c.Timers {
 		n += max(c.Timers[i].Run-1, 0)
@@ -230,49 +270,60 @@ func restarts(c *casefile.Case) (n int) {
 	return n
 }
 
-// GetsRest reports whether a step has no time of its own in the published table. Such steps share one [Row].
-// If classes of districts have tables of their own, it goes by the one for all other districts.
+// GetsRest reports whether a step has no fixed time limit, but gets whatever remains of the case's total time. A
+// breakdown totals all such steps in one [Row].
+//
+// A step can have several limits for different kinds of district. GetsRest checks only the last, which is the default.
 func GetsRest(state *procedure.State) bool {
 	return state != nil && len(state.Within.Limits) > 0 && getsRestBy(state, len(state.Within.Limits)-1)
 }
 
-// getsRestBy is GetsRest for a visit that has the state's limit with the given index.
+// getsRestBy reports whether the time limit at index in state's list of limits is "whatever remains of the case's total
+// time". It returns false if state is nil or has no such limit.
 func getsRestBy(state *procedure.State, index int) bool {
 	return state != nil && index < len(state.Within.Limits) && state.Within.Limits[index].Limit.IsRest
 }
 
-// budgetOf returns the due date of the visit in which a case stands, and the working time until then. A step with a
-// published time of its own gets at least that, because its holder does not answer for a limit that was cut short, as
-// by a table whose rows do not fit into its total.
+// budgetOf returns the due date of a case's current step, and the step's time budget in working time. The c and m
+// parameters are the case and its procedure at some point in the history.
+//
+// The budget is what the step's timer allows, with one exception. The timer may allow less than the procedure publishes
+// for the step, as when the steps' times add up to more than the case's total. That is not the assignee's fault, so
+// budgetOf then returns the published time and a due date to match.
 func budgetOf(h *history.History, m *procedure.Machine, c *casefile.Case) (due time.Time, allowed time.Duration) {
 	timer := &c.StepTimer
 	due = h.DueOf(timer)
 
-	// A due date is measured in the calendar that gave it. A visit that ended in time is not recounted, so a day that
-	// is closed afterwards would otherwise shorten its allowance.
+	// Measure an unchanged due date in the calendar that produced it. A visit that ended on time is not recalculated,
+	// so a day that is later declared closed would otherwise shorten its budget.
 	cal := h.Calendar
 	if due.Equal(timer.Due) {
 		cal = h.ConfigLog.Calendar(c.Calendar)
 	}
 	allowed = running(cal, timer.Started, due, timer.Pauses)
 
-	// The published time counts whoever is responsible for the shorter limit, so the second result is not needed. A
-	// step that gets the rest of the total has no published time of its own; setBudget works out what it is allowed.
+	// The second result says whether an officer is responsible for the shorter limit, which does not matter here. A
+	// step that gets whatever remains of the case's total time has no published time of its own; setBudget calculates
+	// its budget.
 	published, _ := casefile.PublishedTime(m, c)
 	publishedTime := time.Duration(published.N) * time.Minute
 	if getsRestBy(m.State(c.State), timer.LimitIndex) || publishedTime <= allowed {
 		return due, allowed
 	}
 
-	// If the calendar ends too soon, the published time still counts, but has no date.
+	// If the calendar ends too soon to give a date, keep the old date but still allow the published time.
 	if publishedDue, _, err := h.Calendar.Due(published, timer.Started, timer.Pauses); err == nil {
 		due = calendar.Later(due, publishedDue)
 	}
 	return due, publishedTime
 }
 
-// totalOf returns the run of the case timer that sets the applicant's due date while a case stands as c, or nil if no
-// timer does. If the history ends in that run and with a due date, the run has its later extensions and corrections.
+// totalOf returns the timer that counts down to the applicant's due date, or nil if there is none. The step timer does
+// not count. The c parameter is the case at some point in the history.
+//
+// totalOf prefers the timer's state at the end of the history, which includes later extensions and corrections. If the
+// timer was restarted or lost its due date in the meantime, it uses the state in c instead. It never returns a timer
+// without a due date.
 func totalOf(h *history.History, c *casefile.Case) *sla.Timer {
 	timer := c.ResultTimer()
 	if timer == nil || timer == &c.StepTimer {

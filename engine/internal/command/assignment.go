@@ -10,12 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/txn"
 )
 
-// decide decides a command in a transaction. If that brings the case to a unit that assigns automatically, it chooses
-// the officer and decides again. The choice depends on other cases, so the decision cannot make it (law 1).
+// decide works out which entries cmd produces, and leaves the outcome in tx for the commit.
 //
-// The choice is no part of the command's digest, so a retry gets its first result whoever has the fewest cases by then.
+// Some units assign their cases automatically to the least busy officer. The decider cannot choose that officer,
+// because it may not read other cases. So decide makes the choice and runs the decider again. A retry is still
+// recognised if workloads have changed, because the choice is not part of the command's hash.
 func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *decider.Command, now time.Time) (err error) {
-	cmd.AssignedOfficer = "" // an attempt that lost to another writer may have left its choice
+	cmd.AssignedOfficer = "" // clear the choice of an earlier attempt that lost to another writer
 	tx.Decide(cmd)
 
 	candidates := tx.Candidates()
@@ -31,9 +32,12 @@ func (x executor) decide(ctx context.Context, tx *txn.Txn, cmd *decider.Command,
 	return nil
 }
 
-// leastLoaded returns the first of the candidates who have the fewest open cases in the lineage of the transaction's
-// case. That case does not count, because it is leaving whoever has it. Confidential cases do not count either. Until
-// tx is closed, this engine assigns no other case of the lineage automatically.
+// leastLoaded returns the candidate officer who holds the fewest open cases, for automatic assignment of the case in
+// tx. A tie goes to the candidate who is listed first. It counts the cases of the district and of districts merged into
+// it, except confidential cases and the case being assigned.
+//
+// It takes the district's assignment lock, which is held until tx is closed. The lock does not exclude other engines
+// that share the database.
 func (x executor) leastLoaded(ctx context.Context, tx *txn.Txn, candidates []string, now time.Time) (string, error) {
 	file := tx.Loaded.Case
 	lineage, _, err := x.Districts.LineageOf(ctx, file.District)
@@ -45,12 +49,12 @@ func (x executor) leastLoaded(ctx context.Context, tx *txn.Txn, candidates []str
 		return "", err
 	}
 
-	// Without the lock, commands that arrive together would count the same cases, and all choose the same officer.
+	// Without the lock, concurrent commands would see the same counts and all choose the same officer.
 	if err := tx.LockAssignment(ctx, lineage); err != nil {
 		return "", err
 	}
 
-	load := map[string]int{} // by officer
+	load := map[string]int{} // number of open cases, by officer id
 	for _, log := range logs {
 		state, err := x.Districts.ConfigLog(ctx, log)
 		if err != nil {

@@ -16,13 +16,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// checkAttachments notes as a fault each file that is not the caller's to hand in, or that is missing, was handed in
-// before or has expired. An engine that stores no attachments checks nothing.
+// checkAttachments checks the uploaded files that a command submits. It adds a field error to sub for any file that
+// belongs to somebody else, is missing, has expired, or was already submitted. The returned error reports only a
+// failure of the attachment store.
 //
-// An accepted command has used up its files. Its retry is refused for that, but still gets the first result (law 7),
-// like any retry that the case no longer admits.
+// A retry of an accepted command gets such field errors too, because its files were already submitted. They do no harm,
+// since a retry receives its original result instead of a refusal.
 func (x executor) checkAttachments(ctx context.Context, sub *submission) error {
-	if x.Node.Attachments == nil { // Config.Attachments is not set, so no upload was stored
+	if x.Node.Attachments == nil { // Config.Attachments is not set, so there are no uploads to check
 		return nil
 	}
 
@@ -41,10 +42,10 @@ func (x executor) checkAttachments(ctx context.Context, sub *submission) error {
 	return nil
 }
 
-// whyUploadIsUnusable says why a file cannot be submitted. It returns the zero text if the caller may hand the file in,
-// and it still waits for its command.
+// whyUploadIsUnusable returns a message that explains why the caller cannot submit an uploaded file with a command. It
+// returns the zero Text if the file can be submitted.
 func (x executor) whyUploadIsUnusable(ctx context.Context, file record.File) (i18n.Text, error) {
-	// This comes first, so that nobody learns what has become of another person's file.
+	// Check ownership first, so that nobody can learn the status of another person's file.
 	if !upload.MayHandIn(&x.Scope, file) {
 		return i18n.T("the file was uploaded by someone other than the person who submits it; upload it again"), nil
 	}
@@ -57,25 +58,25 @@ func (x executor) whyUploadIsUnusable(ctx context.Context, file record.File) (i1
 	if err != nil {
 		return i18n.Text{}, attachment.Wrap(err)
 	}
-	_ = stored.Close() // none of it was read, so a failure to close says nothing about its state
+	_ = stored.Close() // nothing was read, so a failure to close does not matter
 
-	// The attachment store dates a file by the wall clock, whereas the time of the command may be virtual.
+	// Compare with the real clock, which the attachment store uses. The command's time may be virtual.
 	isWaiting := !stored.Attached && x.Config.Now().Sub(stored.Stored) < txn.AttachmentLifetime
 	switch {
 	case isWaiting:
 		return i18n.Text{}, nil
 	case stored.Attached:
 		return i18n.T("the file has already been submitted; upload it again"), nil
-	default: // it has expired, and is only waiting to be removed
+	default: // expired, but not yet removed
 		return missing, nil
 	}
 }
 
-// checkFileLimits notes a fault for each document of an applicant that has a file of another type, or a larger one,
-// than the procedure accepts. The journal records neither type nor size, so the decision cannot check this, nor can an
-// audit.
+// checkFileLimits checks the files that an applicant submits. It adds a field error to sub for each document with a
+// file that is too large, or of a type that the procedure does not accept. Journals record neither size nor type, so
+// the decider and audits cannot make this check.
 func (x executor) checkFileLimits(ctx context.Context, sub *submission, machine *procedure.Machine) error {
-	// The limits bind only an applicant who sends the command themselves. An officer may enter any file, and so may the
+	// The limits apply only to applicants who send commands themselves. An officer may submit any file, and so may the
 	// operator, even in an applicant's name.
 	if !x.Applicant.IsSet() {
 		return nil
@@ -85,7 +86,7 @@ func (x executor) checkFileLimits(ctx context.Context, sub *submission, machine 
 		declared := machine.Document(name)
 		_, isExtra := journal.ExtraDocumentTitle(name)
 		_, isFaulty := sub.fieldErrors[name]
-		// The decision refuses a document that has a fault already, or an unknown name, so its files need not be read.
+		// Skip a document that already has an error or has an unknown name, because the decider will refuse it anyway.
 		if isFaulty || (declared == nil && !isExtra) {
 			continue
 		}
@@ -101,17 +102,18 @@ func (x executor) checkFileLimits(ctx context.Context, sub *submission, machine 
 	return nil
 }
 
-// whyFileIsRefused says which limit of a document a file breaks, or returns the zero Text. The document is nil for an
-// extra one.
+// whyFileIsRefused checks an uploaded file against the file types and the size that the procedure allows. It returns a
+// message for the user, or the zero Text if the file is acceptable. The document parameter is the procedure's
+// definition of the document, or nil to apply the default limits.
 func (x executor) whyFileIsRefused(
 	ctx context.Context, document *procedure.Document, file record.File,
 ) (i18n.Text, error) {
-	// Without a name, only the bytes give a type.
+	// Pass no file name, so that the type is detected from the content alone.
 	stored, err := upload.Open(ctx, x.Config.Attachments, file.Commitment(), "")
 	if err != nil {
 		return i18n.Text{}, err
 	}
-	if stored == nil { // this engine stores no files, or the upload has gone since checkAttachments found it
+	if stored == nil { // there is no attachment store, or the upload was removed after checkAttachments found it
 		return i18n.Text{}, nil
 	}
 	if err := stored.Close(); err != nil {

@@ -19,22 +19,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// preparation is a command that is ready to be decided on one state of its case.
+// preparation holds a command that has been checked and converted for the decider, and the state of the case for which
+// that was done. It is kept between attempts to commit, so that the work is repeated only if the case has changed.
 type preparation struct {
 	cmd    *decider.Command
-	loaded *txn.LoadedCase // the state that cmd was prepared for; nil before the first attempt
-	// given are the private values that came with the submission. Preparing adds others, so it always starts from
-	// these.
+	loaded *txn.LoadedCase // the case for which cmd was prepared; nil before the first attempt
+	// given holds the personal values that the submission had before the first attempt. Preparing appends more, so each
+	// attempt starts again from given.
 	given []store.PrivateValue
 }
 
-// fits reports whether the command is still right for a case that was loaded again. A reload may bring nothing but a
-// newer register, and reusing the command then saves its checks and its salts.
+// fits reports whether the prepared command can be reused after its case was reloaded. That is so if the case has no
+// new entries and the same procedure version, as when only the district's configuration has changed. Reuse avoids
+// repeating the checks and generating new salts.
 func (p preparation) fits(loaded *txn.LoadedCase) bool {
 	return p.loaded != nil && loaded.Case.Seq == p.loaded.Case.Seq && loaded.Machine == p.loaded.Machine
 }
 
-// prepareAttempt returns the command for the case that tx holds now. limited is ctx with the command's timeout.
+// prepareAttempt checks sub and converts it into a command for the decider, ready for one attempt to commit to the case
+// in tx. If the case has not changed since the previous attempt, it returns last, which is that attempt's preparation.
+//
+// The limited context is ctx with the command's timeout added.
 func (x executor) prepareAttempt(
 	ctx, limited context.Context, sub *submission, tx *txn.Txn, last preparation,
 ) (preparation, error) {
@@ -52,21 +57,22 @@ func (x executor) prepareAttempt(
 			return preparation{}, err
 		}
 
-		// The stored case may allow what the cached one does not.
+		// The cached case may be out of date, so reload it and try again before reporting the error.
 		if err := tx.Reload(limited); err != nil {
 			return preparation{}, x.explainError(ctx, sub, err)
 		}
 	}
 }
 
-// prepareFor checks that the caller may send a submission to a loaded case. It then parses the submission's values, and
-// replaces personal ones with commitments.
+// prepareFor checks that the caller may send sub to the loaded case, and converts sub into a command for the decider.
+// It looks up the outside facts that the decider needs, parses the input, and replaces personal values with salted
+// hashes.
 func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.LoadedCase) (*decider.Command, error) {
 	machine := loaded.Machine
 	isOpening := sub.newCase != nil
 
-	// A hidden case does not exist for the caller. An opening is exempt, because it asks for a new case. So is a
-	// migration, which also moves the cases that its sender may not see.
+	// Pretend that a case hidden from the caller does not exist. An opening has no case to hide yet, and a migration
+	// must also reach the cases that its sender may not see.
 	if !isOpening && sub.migration == nil {
 		isHidden, err := x.Rights.IsHidden(ctx, machine, loaded.Case)
 		if err != nil {
@@ -77,13 +83,13 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 		}
 	}
 
-	// The desk of another district may only make a desk's moves, in the cases that it takes in.
+	// Another district's front desk may make only a desk's transitions, and only in cases that it received.
 	if err := x.checkOtherDesk(ctx, sub, machine, loaded.Case); err != nil {
 		return nil, err
 	}
 
-	// A trial opens invented cases under a draft, which need not be in force yet, so it has to skip checkInForce. The
-	// other two checks limit a service and keep keys secret, which protects nothing in a scratch store.
+	// Skip these checks in a trial run, which opens invented cases in a scratch store. Its draft procedure need not be
+	// in force yet, and the other two checks protect only real data.
 	if isOpening && !x.Node.Epochs.IsTrial() {
 		err := cmp.Or(
 			x.Rights.CheckOpening(machine.Name, machine.Confidential),
@@ -95,8 +101,8 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 		}
 	}
 
-	// The base identifies the last entry that the sender has seen. Without it, a program's late answer could move a
-	// case that has changed since the program read it. An opening has no earlier entry to name.
+	// Require a program to say which entry it last saw. Otherwise its late answer could change a case that has moved on
+	// in the meantime. An opening has no earlier entry.
 	if sub.cmd.Actor == journal.Program && sub.cmd.IfMatch == "" && !isOpening {
 		refusal := &casefile.Refusal{Code: casefile.CodeIfMatchRequired, Event: sub.cmd.Event, Reason: ifMatchIsRequired}
 		return nil, x.Refused(sub.key.District, sub.key.Case.String(), refusal)
@@ -127,7 +133,8 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 
 var ifMatchIsRequired = i18n.T("a command from a program must include the «etag» of the case as the program last read it")
 
-// checkInForce returns an ErrInvalid if a version of a procedure takes effect only after today.
+// checkInForce returns an ErrInvalid if the legal start date of procedure version m is after today. No case may be
+// opened under a version before that date.
 func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) error {
 	if cal.DateOf(now) >= m.Legal.From {
 		return nil
@@ -139,8 +146,13 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 		WithHint("ask an administrator to put the current version in force")
 }
 
-// decideAndCommit decides and commits a prepared command. If another writer was faster, it reports false, and tx has
-// loaded the case again.
+// decideAndCommit makes one attempt to run cmd through the decider and commit its entries. It first completes cmd with
+// facts from the loaded case, such as which documents are merely being submitted again (cmd.Unchanged).
+//
+// If done is true, tx.Result holds the outcome, which may be a refusal. If done is false and err is nil, tx has
+// reloaded the case, usually because another writer committed first, and the caller should try again.
+//
+// The limited context is ctx with the command's timeout added.
 func (x executor) decideAndCommit(
 	ctx, limited context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn,
 ) (done bool, err error) {
@@ -161,8 +173,9 @@ func (x executor) decideAndCommit(
 	return tx.Commit(limited, sub.private)
 }
 
-// lastSeen returns the sequence number of the last entry that the sender has seen, for decider.Command.Expect. It
-// returns 0 if there is no base to check.
+// lastSeen returns the sequence number of the last entry that the sender has seen, according to the ETag in
+// Command.IfMatch. The decider uses this number to refuse a command based on an outdated view of the case. lastSeen
+// returns 0 if there is nothing to check.
 func (s *submission) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
 	if s.ifMatch.Seq == 0 || s.newCase != nil {
 		return 0, nil
@@ -173,7 +186,8 @@ func (s *submission) lastSeen(ctx context.Context, tx *txn.Txn) (int64, error) {
 		return 0, err
 	}
 	if !hasEntry {
-		// A restore may have lost that entry. A number beyond every entry makes the decision refuse the command.
+		// The entry may have been lost when the database was restored. Return an impossible number, so that the decider
+		// refuses the command.
 		return math.MaxInt64, nil
 	}
 	return s.ifMatch.Seq, nil

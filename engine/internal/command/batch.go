@@ -14,21 +14,25 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// BatchTarget is a case of a batch, or else the damage that its lookup has met.
+// BatchTarget is one of the cases to which a batch sends its command. If the case could not be looked up because its
+// stored data is damaged, Damage holds the error and Key is zero.
 type BatchTarget struct {
 	store.Key
 	Damage error
 }
 
-// FindBatch checks the command of a batch without deciding anything, and returns its cases in order.
+// FindBatch prepares to send one command to several cases, for engine.Client.DoEach. It looks up the cases that refs
+// names, and returns them in the same order. It does not execute the command.
+//
+// It returns an error if the command has input that suits only one case, or if a case is not found or is named twice.
 func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []string) ([]BatchTarget, error) {
 	ctx, exec, err := begin(ctx, scope.WithOutsiders().WithDesks(), core.Change)
 	if err != nil {
 		return nil, err
 	}
 
-	// Besides checking the command, this hides from the operator's lookups below the confidential cases that the
-	// officer whom it names may not see.
+	// The server's operator may name an officer as the command's actor. draftSubmission then limits the lookups below
+	// to the confidential cases that this officer may see.
 	sub, err := exec.draftSubmission(cmd)
 	if err != nil {
 		return nil, err
@@ -38,18 +42,19 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 			WithHint("send any other input to each case separately")
 	}
 
-	// Command.At needs a virtual clock, and a virtual clock that has not started needs Command.At. Either fault fails
-	// the batch here, and not each of its commands.
+	// Check the time once here, so that a bad time fails the batch rather than each command. Command.At requires a
+	// virtual clock, and a virtual clock that has not started requires Command.At.
 	if _, err := exec.commandTime(ctx, cmd.At); err != nil {
 		return nil, err
 	}
 
 	var cases []BatchTarget
-	isNamed := map[store.Key]bool{} // different refs can name one case
+	isNamed := map[store.Key]bool{} // different refs can name the same case
 	for _, ref := range refs {
-		// Seeing the case is enough here. Do checks the right to move it, and a denial there fails that case alone.
+		// Require only the right to see the case. Do checks the right to change it, and a denial there fails only that
+		// case.
 		key, err := exec.Find.Case(ctx, ref, auth.OpCaseShow)
-		// Damage is no fault of the batch. It becomes the result of that case, and the others still get the command.
+		// Report damage as the result of this case, so that the other cases still get the command.
 		if errs.IsDamagedCase(err) {
 			cases = append(cases, BatchTarget{Damage: err})
 			continue
@@ -67,7 +72,9 @@ func FindBatch(ctx context.Context, scope snapshot.Scope, cmd Command, refs []st
 	return cases, nil
 }
 
-// isForOneCase reports whether a submission has something that several cases cannot share.
+// isForOneCase reports whether s contains anything that makes sense for only one case, and so cannot be sent to a
+// batch. A batch may share only a reason, an officer, units, and the terms of a new ruling (a head's decision to excuse
+// or charge a delay).
 func (s *submission) isForOneCase() bool {
 	for key := range s.input {
 		isUnit := key == casefile.UnitName || strings.HasPrefix(key, casefile.UnitPrefix)

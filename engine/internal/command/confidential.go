@@ -9,8 +9,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// admitSenders lets services and the desks of other districts send an event. A desk is not let in for Admit, because
-// whoever sends that from another district is taken for an auditor, and skips the checks that restrict a desk.
+// admitSenders widens scope to accept two kinds of caller that most API calls reject: external programs that act for no
+// officer ("outsiders"), and the front desks of other districts. The event parameter is the event of the command being
+// sent.
+//
+// Desks are not accepted for [journal.EventAdmit], which gives a person access to a confidential case. Later checks
+// assume that anybody from another district who sends that event is an auditor, so a desk would escape its usual
+// restrictions.
 func admitSenders(scope snapshot.Scope, event string) snapshot.Scope {
 	if event == journal.EventAdmit {
 		return scope.WithOutsiders()
@@ -18,14 +23,19 @@ func admitSenders(scope snapshot.Scope, event string) snapshot.Scope {
 	return scope.WithOutsiders().WithDesks()
 }
 
-// mayBeAuditorsAdmission reports whether a submission is an Admit that may come from an auditor. The operator has every
-// right and names the actor itself, and a service is never an auditor.
+// mayBeAuditorsAdmission reports whether sub gives a person access to a confidential case, and might come from an
+// auditor. Auditors have no general right to change cases, so such a command needs a different permission check. The
+// result is false for the server's operator, who has every right anyway, and for a service (an external program), which
+// is never an auditor.
 func (x executor) mayBeAuditorsAdmission(sub *submission) bool {
 	return sub.cmd.Event == journal.EventAdmit && !x.IsOperator && x.Who.Service == nil
 }
 
-// findCaseToAdmitTo finds the case of an Admit, and returns the name under which the caller acts in it. It is the
-// only command that an auditor may send, so seeing the case is enough, and its rules decide the rest.
+// findCaseToAdmitTo looks up the case for a command that gives a person access to a confidential case. It also returns
+// the caller's id as that case's district knows it.
+//
+// Auditors may send this command although they cannot otherwise change cases. The caller therefore needs only the right
+// to see the case, and the decider makes the remaining checks.
 func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.Key, actor string, err error) {
 	key, err = x.Find.Case(ctx, ref, auth.OpCaseShow)
 	if err != nil {
@@ -39,8 +49,9 @@ func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.
 	return key, actor, nil
 }
 
-// closeChildren bars an excluded officer from the child cases at once, because the officer could act in them until
-// the background work delivers the exclusion. A failure is only logged, because that delivery makes up for it.
+// closeChildren is called after an officer has been excluded from a confidential case. It excludes the officer from the
+// child cases immediately, because the officer could otherwise act in them until background work passes the exclusion
+// on. A failure is only logged, since the background work will still do that.
 func (x executor) closeChildren(ctx context.Context, key store.Key, exclusion *journal.Entry) {
 	limited, cancel := x.Node.Cases.LimitCommand(context.WithoutCancel(ctx))
 	defer cancel()

@@ -17,9 +17,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// qualifyActor names the actor of a submission "district:id" if they belong to another lineage than the case. Their
-// plain id may be somebody else's there. It does nothing unless the call admits desks, nor for the operator, who
-// writes that form in Command.Actor.
+// qualifyActor rewrites the actor of sub as "district:id" if the caller is an officer from outside the given district.
+// The plain id could name a different person there. Districts that were merged count as one district.
+//
+// Only some API calls accept the front desks of other districts; in all other calls, qualifyActor does nothing. It also
+// leaves the commands of the server's operator alone, because the operator writes the prefix in Command.Actor.
 func (x executor) qualifyActor(ctx context.Context, sub *submission, district string) (err error) {
 	if x.AdmitsDesks && !x.IsOperator {
 		sub.cmd.Actor, err = x.Rights.AuthorIn(ctx, district)
@@ -27,14 +29,21 @@ func (x executor) qualifyActor(ctx context.Context, sub *submission, district st
 	return err
 }
 
-// isFromOtherDesk reports whether a submission claims to come from the desk of another district. The only other command
-// of another district's officer is an auditor's Admit.
+// isFromOtherDesk reports whether s claims to come from the front desk of another district. A desk can receive
+// applications on behalf of other districts in its province, and its actor then has the form "district:id".
+//
+// An auditor who grants access to a confidential case ([journal.EventAdmit]) can have that form too, so the result is
+// false for that event.
 func (s *submission) isFromOtherDesk() bool {
 	return strings.Contains(s.cmd.Actor, ":") && s.cmd.Event != journal.EventAdmit
 }
 
-// actAsOtherDesk makes a submission that of a receiving desk. It returns denial unless the caller belongs to another
-// district, which names a province.
+// actAsOtherDesk gives a second chance to a caller who was denied the right to open a case in a district. A front desk
+// may receive applications for the other districts of its province, and the caller may work at such a desk.
+//
+// If the caller belongs to another district, and that district is part of a province, actAsOtherDesk rewrites the actor
+// of sub as "district:id" and returns nil. [executor.checkOtherDesk] makes the remaining checks later. Otherwise
+// actAsOtherDesk returns the original error, which is passed as denial.
 func (x executor) actAsOtherDesk(ctx context.Context, sub *submission, district string, denial error) error {
 	home, err := x.Rights.LineageInProvince(ctx, x.Who.District)
 	if err != nil {
@@ -53,7 +62,7 @@ func (x executor) actAsOtherDesk(ctx context.Context, sub *submission, district 
 	return nil
 }
 
-// The reasons for which a submission from another district's desk is refused.
+// Reasons for refusing a command from the front desk of another district.
 var (
 	onlyDeskOfProvince  = i18n.T("a desk can receive cases for another district only within the same province, and can then act only on the cases that it received")
 	notConfidential     = i18n.T("a case of a confidential procedure can be received only in its own district")
@@ -62,9 +71,12 @@ var (
 	onlyDeskTransitions = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
 )
 
-// checkOtherDesk refuses a submission from another district's desk, unless that desk took the case in or may open it,
-// the officer works there, and they ask for no more than a move of the procedure. Package casefile decides which moves
-// are a desk's.
+// checkOtherDesk restricts commands from the front desk of another district, which may receive applications on this
+// district's behalf. It returns nil for any other sender.
+//
+// The sender must work at the desk that received the case, or at a desk that may receive it if the case is new. The
+// command must open the case or make one of the procedure's transitions. The decider later checks whether a desk may
+// make that transition.
 func (x executor) checkOtherDesk(
 	ctx context.Context, sub *submission, m *procedure.Machine, file *casefile.Case,
 ) error {
@@ -78,9 +90,9 @@ func (x executor) checkOtherDesk(
 		return err
 	}
 
-	// A submission for the list of options names no event. Built-in events, such as Assign, are not moves. A desk may
-	// act for the applicant. It may not stand in for an officer or choose one, because they are the other district's
-	// staff.
+	// A desk may make only the procedure's own transitions, and may not send built-in events such as Assign. It may act
+	// for the applicant, but may not act for or choose an officer of this district. The event is empty when the caller
+	// lists all available actions.
 	cmd := &sub.cmd
 	isTransition := cmd.Event == "" || cmd.Event == journal.EventOpen || m.Event(cmd.Event) != nil
 	standsInForOfficer := cmd.For != "" && cmd.For != journal.Applicant
@@ -88,8 +100,8 @@ func (x executor) checkOtherDesk(
 	statesTime := sub.opening != nil && sub.opening.Received != ""
 	hasKey := sub.opening != nil && sub.opening.Key != ""
 
-	// The first two cases concern an opening, whose case has not started. isAtDesk is false in them too, and they come
-	// first to give a more helpful reason.
+	// The first two cases apply to openings. They also make isAtDesk false, but come first to give a more helpful
+	// reason.
 	switch {
 	case m.Confidential && !file.Started():
 		return x.refuseOtherDesk(sub, notConfidential)
@@ -99,16 +111,17 @@ func (x executor) checkOtherDesk(
 		return x.refuseOtherDesk(sub, onlyDeskOfProvince)
 	case !isTransition || namesOfficer:
 		return x.refuseOtherDesk(sub, onlyDeskTransitions)
-	case statesTime: // an earlier receipt would shorten the time that the other district has for the case
+	case statesTime: // backdating would shorten the time that the handling district has for the case
 		return x.refuseOtherDesk(sub, noEarlierTime)
-	case hasKey: // any desk of the province could find out which keys are taken
+	case hasKey: // any desk in the province could find out which keys are in use
 		return errs.New(errs.ErrInvalid, "a case that is received for another district cannot have an external key").
 			WithHint("leave out the key; a command id makes a retry safe")
 	}
 	return nil
 }
 
-// refuseOtherDesk returns the refusal of a submission from another district's desk. It names no officer.
+// refuseOtherDesk returns the error that refuses a command from another district's front desk for the given reason. The
+// error does not reveal which officer may act instead.
 func (x executor) refuseOtherDesk(sub *submission, reason i18n.Text) error {
 	return x.Refused(sub.key.District, sub.key.Case.String(), &casefile.Refusal{
 		Code:   casefile.CodeNotYours,
@@ -118,8 +131,9 @@ func (x executor) refuseOtherDesk(sub *submission, reason i18n.Text) error {
 	})
 }
 
-// mayBeFollowedFrom reports whether the actor of an opening can know of an earlier case. A receiving desk knows only
-// those that it took in, and the dates that a new case takes over would tell it of any other.
+// mayBeFollowedFrom reports whether the sender of a command that opens a case may link the new case to an earlier case.
+// Only the front desk of another district is restricted: it may link only to cases that it received itself. Otherwise
+// the dates that the new case inherits would reveal details of a case that the desk may not see.
 func (x executor) mayBeFollowedFrom(ctx context.Context, sub *submission, earlier txn.StoredCase) (bool, error) {
 	if !sub.isFromOtherDesk() {
 		return true, nil
@@ -128,12 +142,14 @@ func (x executor) mayBeFollowedFrom(ctx context.Context, sub *submission, earlie
 	return x.Rights.IsAtDeskOf(ctx, home, officer, earlier.Machine, earlier.Case)
 }
 
-// otherDesksOptions returns the options of a case for the desk of another district. It leaves out what is not the
-// desk's to do, because those forms name the officers and units of the case's district.
+// otherDesksOptions returns the actions that the front desk of another district can take on a case that it received or
+// is about to open. It omits all other actions, because their forms would reveal the officers and units of the case's
+// district.
 func (x executor) otherDesksOptions(
 	ctx context.Context, sub *submission, described *presenter.Case,
 ) ([]view.Option, error) {
-	// checkOtherDesk would let Admit pass, because it takes the sender for an auditor.
+	// A desk may not grant access to a confidential case. Refuse that here, because checkOtherDesk assumes that only
+	// auditors try to, and would let it through.
 	if sub.cmd.Event == journal.EventAdmit {
 		return nil, x.refuseOtherDesk(sub, onlyDeskTransitions)
 	}
@@ -149,24 +165,25 @@ func (x executor) otherDesksOptions(
 		return nil, errmap.Wrap(err)
 	}
 
-	// A list just omits what the desk may not do. A submission for one event, or for the opening, is told why not.
+	// When listing all options, omit what the desk may not do. When asked about one event or the opening, say why it is
+	// refused.
 	asksForOne := sub.cmd.Event != "" || !described.File.Started()
 	isOfficerField := func(field decider.Field) bool { return field.Key() == casefile.OfficerName }
 
 	var offered []decider.Option
 	for _, option := range options {
 		isForOthers := option.Refusal != nil && option.Refusal.Code == casefile.CodeNotYours
-		if option.Transition == nil || isForOthers { // a built-in event has no Move
+		if option.Transition == nil || isForOthers { // a built-in event has no Transition
 			if asksForOne {
 				return nil, x.refuseOtherDesk(sub, onlyDeskTransitions)
 			}
 			continue
 		}
 
-		if option.Refusal != nil { // a move that is refused for now stays listed, with a readable reason
+		if option.Refusal != nil { // list a transition that is refused for now, with a readable reason
 			x.useDisplayNames(ctx, sub, option.Refusal)
 		}
-		// A desk may not choose an officer, and the choices of such a field would show it the other district's staff.
+		// Remove the field for choosing an officer, because its choices would reveal this district's staff.
 		option.Fields = slices.DeleteFunc(option.Fields, isOfficerField)
 		offered = append(offered, option)
 	}

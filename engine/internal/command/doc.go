@@ -1,15 +1,18 @@
-// Package command takes a caller's command to the journal of its case. The methods of engine.Client with the same names
-// document its entry points, and package engine documents the events and the keys of Command.Input.
+// Package command executes the commands that open and change cases. It checks the caller's rights, parses the input,
+// looks up what package decider needs, and commits the resulting journal entries. The methods of engine.Client call
+// this package, and document the behaviour of its functions. Queries also call it, to list the actions available on a
+// case.
 //
-// Read do.go first. It has the pipeline of [Do]:
+// Read do.go first. [Do] takes a command through these stages:
 //
-//  1. begin checks that the sender is known.
-//  2. newSubmission reads the command, and fixes its actor, its time and its id.
-//  3. locate finds the case, and checks the sender's right to it.
-//  4. run gathers what a built-in event needs besides the case, and calls the last two stages.
-//  5. execute loads the case, has package casefile decide, and commits the entries.
-//  6. afterCommit does what the new entry needs outside its own journal.
+//  1. begin authenticates the caller.
+//  2. newSubmission validates the command, and sets its actor, time and id. The result is a submission, to which the
+//     later stages add what they look up.
+//  3. locate finds the case, and checks the caller's right to change it.
+//  4. run looks up any extra facts that a built-in event needs, and calls the last two stages.
+//  5. execute loads the case, calls the decider, and commits the entries.
+//  6. afterCommit updates the other cases that the new entry affects.
 //
-// [OpenCase] and [Migrate] have their own first stages, and join the pipeline at execute. [Options] prepares a command
-// in the same way, but only tries it.
+// [OpenCase] and [Migrate] have their own first stages, and join this pipeline at execute. [Options] prepares a command
+// like Do, but writes nothing.
 package command

@@ -13,26 +13,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// eventExtend is engine.Extend, the alias for whichever move extends a timer.
+// eventExtend is the value of engine.Extend. It is an alias for whichever transition of the current state extends a
+// given timer.
 const eventExtend = "extend"
 
-// prepareExtension replaces Extend with the move that extends the timer, if the command names a timer.
+// prepareExtension resolves the generic "extend" event in sub to the procedure's own transition that extends the timer
+// named in the input. It does nothing if the input names no timer.
 func (x executor) prepareExtension(ctx context.Context, sub *submission) (err error) {
 	if sub.input.Text(casefile.FieldName) == "" {
 		return nil
 	}
 
 	sub.cmd.Event, err = x.extensionEvent(ctx, sub)
-	sub.input = sub.input.Without(casefile.FieldName) // it has chosen the move, which does not take it
+	sub.input = sub.input.Without(casefile.FieldName) // the transition itself does not accept this input
 	return err
 }
 
-// extensionEvent returns the event of the move that extends the timer which sub names, or a refusal if the current
-// state has none. For a retried command it returns the event that was executed before, because the state may have
-// changed since.
+// extensionEvent returns the event of the transition that extends the timer named in sub's input. It returns a refusal
+// if the case's current state has no such transition.
+//
+// For a retry of an accepted command, it returns the original event, because the case may have changed state since.
 func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, error) {
 	first, err := x.Store.Command(ctx, sub.key.District, sub.id)
-	if err != nil && !errors.Is(err, store.ErrNotFound) { // a command that is new is not found
+	if err != nil && !errors.Is(err, store.ErrNotFound) { // ErrNotFound means that the command is new
 		return "", errmap.Wrap(err)
 	}
 	if isRetry := err == nil; isRetry {
@@ -55,14 +58,15 @@ func (x executor) extensionEvent(ctx context.Context, sub *submission) (string, 
 		}
 	}
 
-	// No move extends the timer. The refusal quotes the name as given if the procedure declares no such timer.
+	// No transition extends the timer. Use the timer's title in the refusal, or the name as given if there is no such
+	// timer.
 	title := i18n.Verbatim(timer)
 	if declared := current.Machine.Timer(timer); declared != nil {
 		title = declared.Title
 	}
 	reason := i18n.T("no action in this state extends the time limit «%s»", title)
 
-	// If the state has an apology for a delay, the refusal suggests that instead. Nobody can choose an automatic move.
+	// Suggest an apology for the delay, if the state has such a transition and a person can choose it.
 	isApology := func(transition *procedure.Transition) bool {
 		return !transition.Automatic() && slices.Contains(transition.Issues, procedure.Apology)
 	}

@@ -12,16 +12,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// findFunc resolves a reference to a case, such as its number, and checks the caller's right to move cases.
+// findFunc looks up a case by a reference such as its number, and checks that the caller may send commands to it.
 type findFunc func(ctx context.Context, call *core.Call, ref string) (store.Key, error)
 
-// FindCaseToChange is lookUpCase with a shortcut. For an id in the client's own lineage, it only finds out which log to
-// use, which needs no read of the case if there is just one. The command finds out whether the case exists.
+// FindCaseToChange returns the store key of the case that ref names, after checking that the caller may change cases in
+// its district.
+//
+// As an optimisation, it assumes that a UUID is the id of a case in the client's own district, or in a district merged
+// into it. This usually avoids a read, but means that the returned case may not exist. The caller finds that out when
+// it loads the case.
 func FindCaseToChange(ctx context.Context, call *core.Call, ref string) (store.Key, error) {
 	id, err := uuid.Parse(ref)
 	isID := err == nil
 
-	// Anything but this plain case needs the full lookup, which also explains a denial.
+	// Use the full lookup whenever the shortcut does not apply. It also produces the error for a denial.
 	district := call.Within
 	mayMoveHere := isID && district != "" && call.Rights.Check(ctx, auth.OpCaseDo, district, "") == nil
 	if !mayMoveHere || call.Districts.ContinuedBy(ctx, district) != "" {
@@ -32,13 +36,14 @@ func FindCaseToChange(ctx context.Context, call *core.Call, ref string) (store.K
 	return store.Key{District: log, Case: id}, err
 }
 
-// lookUpCase finds the case of a command by its id, its number or its business key.
+// lookUpCase finds a case by its id, number or key (Opening.Key), and checks that the caller may send commands to it.
 func lookUpCase(ctx context.Context, call *core.Call, ref string) (store.Key, error) {
 	return call.Find.Case(ctx, ref, auth.OpCaseDo)
 }
 
-// mayBeBusinessKey reports whether a command has found no case under a UUID. [FindCaseToChange] takes any UUID for the
-// id of a case, but a business key can have that form too.
+// mayBeBusinessKey reports whether a command that failed with err should be sent again with a full lookup of ref.
+// [FindCaseToChange] assumes that any UUID is a case id, but the caller's own key for a case (Opening.Key) can be a
+// UUID too.
 func mayBeBusinessKey(ref string, err error) bool {
 	return errors.Is(err, errs.ErrNotFound) && uuid.Validate(ref) == nil
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// catchUp fires the timers of a case's descendants if the command moves a virtual clock, because no background work
-// runs in between.
+// catchUp fires any due timers in the case's child cases and their descendants, before a command runs. It is needed
+// only under a virtual clock, as in tests and simulations. There Command.At can make the clock jump forward, and no
+// background work fires the timers in between.
 func (x executor) catchUp(ctx context.Context, sub *submission) error {
 	if sub.cmd.At.IsZero() {
 		return nil
@@ -16,14 +17,18 @@ func (x executor) catchUp(ctx context.Context, sub *submission) error {
 	return errmap.Wrap(x.Node.Scheduler.FireDescendants(ctx, sub.key, sub.now))
 }
 
-// isInsider reports whether the sender is neither an outside service nor another district's desk. Only for an insider
-// may the case be read before prepareFor has checked the sender, because an error could describe the case. The command
-// of anybody else goes on without those reads. Their Erase, for example, selects no value, and is refused.
+// isInsider reports whether the sender is neither another district's front desk nor an external program that acts for
+// no officer.
+//
+// Some commands, such as an erasure, read the case before [executor.prepareFor] has checked the sender's access. Those
+// early reads are made only for insiders, because their errors could reveal details of the case. If anybody else sends
+// an erase command, the values to erase are never looked up, and the command is refused.
 func (x executor) isInsider(sub *submission) bool {
 	return !x.Who.IsOutsider() && !sub.isFromOtherDesk()
 }
 
-// prepareBuiltin adds to a submission what the decision of its event needs from the store, besides the case.
+// prepareBuiltin loads the extra facts that the decider needs for certain built-in events, and stores them in sub. For
+// example, voiding a case as a duplicate requires a lookup of the original case. It does nothing for other events.
 func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 	if !x.isInsider(sub) {
 		return nil
@@ -42,7 +47,8 @@ func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 	return nil
 }
 
-// prepareCorrection reads the relatives and the versions that a correction may concern.
+// prepareCorrection loads the facts that the decider needs for a command that corrects a case, as by reopening or
+// backdating it. It stores them in sub; see [executor.loadCorrectionInputs].
 func (x executor) prepareCorrection(ctx context.Context, sub *submission) error {
 	current, err := x.LoadCase(ctx, sub.key)
 	if err != nil {
@@ -51,7 +57,9 @@ func (x executor) prepareCorrection(ctx context.Context, sub *submission) error 
 	return x.loadCorrectionInputs(ctx, sub, current.Case)
 }
 
-// prepareAnswer finds the findings that the actor is answering.
+// prepareAnswer prepares a command in which somebody explains a finding, which is a suspected irregularity in the case.
+// It loads the case's findings, and stores them in sub.questions as requests for an explanation. The decider needs them
+// to check that the sender may answer.
 func (x executor) prepareAnswer(ctx context.Context, sub *submission) error {
 	described, err := x.Read.Case(ctx, sub.key)
 	if err != nil {

@@ -13,8 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// replay answers a command whose id was accepted before with the outcome that it had then, provided
-// that checkIsRetry takes it for a retry.
+// replay returns the original outcome of a command that is sent again with the same id, without executing it twice. It
+// takes the new command and the stored record of the original command. If the new command turns out to be a different
+// command that reuses the id, replay returns an ErrConflict.
 func (x executor) replay(ctx context.Context, sub *submission, first store.Record) (Result, error) {
 	entry, private, err := x.readCommand(ctx, sub.key.District, first)
 	if err != nil {
@@ -24,7 +25,7 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 		return Result{}, err
 	}
 
-	// A refusal by the loop policy is journalled under the command's id, so its retry is refused again.
+	// A refusal for looping too often is recorded in the journal under the command's id, so refuse its retry too.
 	if entry.Kind == journal.RefusedByPolicy {
 		return Result{}, x.loopPolicyError(ctx, sub, &entry)
 	}
@@ -42,7 +43,8 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 		Replayed: true,
 	}
 
-	// The first answer named the limits that had no due date then, so the case is rebuilt as the command left it.
+	// BeyondCalendar lists the time limits that had no due date because the calendar ended too soon. To repeat the
+	// original list, rebuild the case as the command left it.
 	after, err := FoldAfter(ctx, x.Call, &result)
 	if err != nil {
 		return Result{}, err
@@ -51,14 +53,18 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 	return result, nil
 }
 
-// checkIsRetry returns an ErrConflict unless a submission passes as a repeat of the command that was accepted under its
-// id. caseID, first and private are the case, the entry and the private values of that command.
+// checkIsRetry is called when sub has the id of a command that was already accepted. It returns nil if sub is a retry
+// of that command, and an ErrConflict if sub is a different command. It compares the digests (salted hashes) of their
+// content.
+//
+// The last three parameters describe the accepted command: its case, its journal entry and its personal values.
 func (x executor) checkIsRetry(
 	ctx context.Context, sub *submission, caseID uuid.UUID, first *journal.Entry, private []store.PrivateValue,
 ) error {
-	// Without a key, an applicant's command ids are their own. With one, the id derives from the key, so the first
-	// command may be anybody's. The digest tells officers apart by the actor, but applicants only by Opening.Applicant,
-	// and two services may use the same one for different people.
+	// If the caller gives a new case a key (its own identifier), the command's id derives from that key. The first
+	// command may then have come from somebody else who chose the same key. The digest tells applicants apart by
+	// Opening.Applicant, but two services (external programs) may use the same value there for different people. So
+	// compare the services too.
 	hasKey := sub.newCase != nil && sub.newCase.Key != ""
 	if hasKey && sub.cmd.Actor == journal.Applicant && sub.service != nil && first.Service != sub.service.name {
 		return errKeyInUse(sub, sub.newCase.Key)
@@ -69,13 +75,14 @@ func (x executor) checkIsRetry(
 		return nil
 	}
 
-	// The digests differ, so either the content does, or a value has been erased with its salt. An opening with a key
-	// is a conflict in both cases, because the first command may have been another person's.
+	// Either the content differs, or a value and its salt have been erased. An opening with a key is a conflict either
+	// way, because the first command may be somebody else's.
 	if hasKey {
 		return errKeyInUse(sub, sub.newCase.Key)
 	}
-	// After an erasure the two commands cannot be compared. An id that a caller chooses is normally theirs alone (see
-	// journalledID), so the submission passes as a retry.
+	// The digest used fewer salts than the first command had personal values, so some values have been erased and the
+	// commands cannot be compared. Assume a retry, because every caller except the operator has a separate namespace of
+	// ids; see journalledID.
 	if isPartlyErased := salted != len(record.Commitments(first)); isPartlyErased {
 		return nil
 	}
@@ -86,7 +93,7 @@ func (x executor) checkIsRetry(
 		WithHint("use a new id for a new command")
 }
 
-// readCommand returns the entry of an accepted command, and the private values that were stored with it.
+// readCommand decodes the journal entry in rec, and loads the personal values that were stored with that entry.
 func (x executor) readCommand(
 	ctx context.Context, district string, rec store.Record,
 ) (journal.Entry, []store.PrivateValue, error) {

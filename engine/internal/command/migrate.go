@@ -25,7 +25,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Migration mirrors engine.Migration, which documents it.
+// Migration is the argument of [Migrate]. It is the internal copy of engine.Migration, which documents the fields.
 type Migration struct {
 	Procedure string
 	From, To  int
@@ -36,10 +36,12 @@ type Migration struct {
 	Progress  func(cases int)
 }
 
-// Migrate pins the open cases of one version of a procedure to another, each in a transaction of its own.
+// Migrate switches the open cases of a procedure from one version to another, and reports which cases migrated and
+// which could not. Each case is migrated in its own transaction, so an error may leave some cases migrated. Migrate
+// implements engine.Client.Migrate.
 func Migrate(ctx context.Context, scope snapshot.Scope, migration Migration) (view.Migration, error) {
-	// A dry run writes nothing, so it need not be rejected, as a change is, while the clock is not trusted. But it
-	// cannot answer for another time, and takes the mode Change to have such a client rejected.
+	// A dry run writes nothing, so use core.Present, which works even while the system clock is not trusted. A client
+	// that views a past time cannot run even a dry run, and core.Change rejects such a client.
 	mode := core.Present
 	if !migration.DryRun || scope.IsRewound() {
 		mode = core.Change
@@ -58,7 +60,7 @@ func Migrate(ctx context.Context, scope snapshot.Scope, migration Migration) (vi
 		return view.Migration{}, err
 	}
 
-	// The author is checked in every district before anything is written.
+	// Check the responsible administrator in every district before writing anything.
 	authors, err := run.authors(ctx, districts)
 	if err != nil {
 		return view.Migration{}, err
@@ -75,10 +77,10 @@ func Migrate(ctx context.Context, scope snapshot.Scope, migration Migration) (vi
 	return run.doc, nil
 }
 
-// maxReasonBytes is what the reason of a move may take.
+// maxReasonBytes is the maximum length of Migration.Reason, the same as for the reason of a transition.
 const maxReasonBytes = 4096
 
-// migrator is one call of Migrate.
+// migrator holds the state of one call of [Migrate]: the target version of the procedure, and the response being built.
 type migrator struct {
 	executor
 	Migration
@@ -86,7 +88,8 @@ type migrator struct {
 	doc view.Migration
 }
 
-// prepare checks the migration and finds its versions.
+// prepare validates the migration's arguments and loads both versions of the procedure. It stores the target version in
+// x.to, and an empty response in x.doc.
 func (x *migrator) prepare(ctx context.Context) error {
 	switch {
 	case x.From < 1 || x.To < 1 || x.From == x.To:
@@ -112,16 +115,18 @@ func (x *migrator) prepare(ctx context.Context) error {
 
 	x.to = to.Machine
 	x.doc = presenter.NewMigration(from.Machine, to.Machine, x.Lang)
-	// The totals leave out hidden cases. The response says so whether or not there are any, which reveals none.
+	// The totals omit cases that are hidden from the caller. Say so for every confidential procedure, so that the
+	// notice does not reveal whether such cases exist.
 	x.doc.IsUncounted = from.Machine.Confidential
 	return nil
 }
 
-// authors returns the administrator whom the entries name in each of the districts, in the same order. It fails if x.By
-// is ambiguous, or is not acceptable in one of them.
+// authors returns the id of the administrator to record as responsible for the migration, once for each of the given
+// districts. It returns an error if the administrator named in x.By is ambiguous, or may not migrate cases in one of
+// the districts.
 func (x *migrator) authors(ctx context.Context, districts []string) ([]string, error) {
-	// Each district may have an officer of that name. Only the operator chooses an author; for any other caller, author
-	// accepts no name but their own.
+	// Several districts may have an officer with the same name, so the operator must write "district:name". Other
+	// callers can name only themselves.
 	isUnqualified := x.By != "" && !strings.Contains(x.By, ":")
 	if x.IsOperator && len(districts) > 1 && isUnqualified {
 		return nil, &errs.Error{
@@ -142,8 +147,9 @@ func (x *migrator) authors(ctx context.Context, districts []string) ([]string, e
 	return authors, nil
 }
 
-// author returns the administrator whom the entries in a district name as their author, or "" if the operator names
-// nobody.
+// author returns the id of the administrator to record as responsible for migrating the cases of district. This is the
+// caller, unless the caller is the operator (who runs the server). The operator may name an administrator in x.By, and
+// otherwise the result is "".
 func (x *migrator) author(ctx context.Context, district string) (string, error) {
 	if !x.IsOperator {
 		if x.By != "" && x.By != x.Who.Officer {
@@ -155,7 +161,8 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 		return "", nil
 	}
 
-	// A name without "district:" is looked up in the district that is migrated. There is only one; authors checks that.
+	// A name without a "district:" prefix belongs to the district being migrated. The authors method allows such a name
+	// only if a single district is migrated.
 	home, typed, isQualified := strings.Cut(x.By, ":")
 	if !isQualified {
 		home = district
@@ -166,7 +173,7 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 		return "", err
 	}
 
-	// The operator may name only somebody who could have migrated the cases themselves.
+	// The operator may name only somebody who has the right to migrate these cases.
 	_, named, err := core.Begin(ctx, x.As(view.Identity{District: home, Officer: officer}), core.Present)
 	if err != nil {
 		return "", err
@@ -177,8 +184,8 @@ func (x *migrator) author(ctx context.Context, district string) (string, error) 
 	return named.Rights.AuthorIn(ctx, district)
 }
 
-// migrateDistrict passes to migrateCase, one by one, the open cases of the old version in the logs of a district's
-// lineage. by is the author of their entries.
+// migrateDistrict migrates each open case of the old version in district, and in the districts that were merged into
+// it. The by parameter is the administrator to record as responsible.
 func (x *migrator) migrateDistrict(ctx context.Context, district, by string) error {
 	logs, err := x.Districts.Logs(ctx, district)
 	if err != nil {
@@ -188,7 +195,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	if err != nil {
 		return err
 	}
-	mayList := reach > auth.ReachNothing // the right to migrate cases does not include the right to learn their numbers
+	mayList := reach > auth.ReachNothing // the right to migrate cases does not include the right to see their numbers
 
 	for _, log := range logs {
 		open := store.All(ctx, x.Store, store.Query{District: log, Status: store.Open})
@@ -196,7 +203,7 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 			if err != nil {
 				return errmap.Wrap(err)
 			}
-			if read.Err != nil { // it may be of the old version, so the migration would be incomplete without a word
+			if read.Err != nil { // fail rather than silently skip a damaged case, which may need migrating
 				return errmap.Wrap(read.Err)
 			}
 
@@ -213,9 +220,11 @@ func (x *migrator) migrateDistrict(ctx context.Context, district, by string) err
 	return nil
 }
 
-// migrateCase tries the migration of a case in memory, and then records it if it is to be applied and was not refused.
-// Unless the case is hidden, or has ended or migrated meanwhile, it counts the case in the response, and with mayList
-// also names it there.
+// migrateCase migrates one case and adds the outcome to the response, x.doc. In a dry run it only tries the migration
+// in memory. If the case cannot migrate, that is reported in the response and is not an error.
+//
+// The by parameter is the administrator to record as responsible. If mayList is false, the response counts the case but
+// does not identify it.
 func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by string, mayList bool) error {
 	sub, err := x.newSubmission(ctx, by, record.CaseKey(stored.District, stored.ID))
 	if err != nil {
@@ -236,14 +245,14 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 		case err != nil:
 			return err
 		case !done.Replayed:
-			// The id is new, but a commit with an unknown outcome is sent again, and may then find its own first
-			// attempt. Such a replay carries no case, so the result of the trial stays.
+			// A commit whose outcome is unknown is sent again, and may then be reported as a replay. A replayed result
+			// lacks the case, so use the real result only if it is not a replay.
 			result = presenter.MigrationResult{Entry: &done.RawEntry, After: done.After}
 		}
 	}
 
-	// A confidential case migrates like any other, but even counting it would reveal that it exists. ActAs limits the
-	// operator to what the named administrator may see.
+	// Migrate a confidential case like any other, but do not count it if it is hidden, because that would reveal its
+	// existence. ActAs limits the operator to what the named administrator may see.
 	x.Rights.ActAs(by)
 	isHidden, err := x.Rights.IsHidden(ctx, stored.Machine, before)
 	if err != nil {
@@ -253,7 +262,7 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 		return nil
 	}
 	if why := result.Refusal; why != nil && (why.Code == casefile.CodeClosed || why.Code == casefile.CodeStale) {
-		return nil // it has ended or migrated meanwhile
+		return nil // the case has ended or migrated in the meantime
 	}
 
 	described, err := x.Read.Describe(ctx, txn.StoredCase{Case: before, Machine: stored.Machine, Number: stored.Number})
@@ -267,15 +276,16 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 	return nil
 }
 
-// newSubmission returns the submission that migrates a case now.
+// newSubmission builds the command that migrates the case with the given key, with a new id and the current time. The
+// by parameter is the administrator to record as responsible.
 func (x *migrator) newSubmission(ctx context.Context, by string, key store.Key) (*submission, error) {
 	sub, err := x.draftSubmission(Command{Input: map[string]any{procedure.NeedReason: x.Reason}})
 	if err != nil {
 		return nil, err
 	}
 
-	// Each entry needs the time at which it is written. A dry run writes none, so it reads the clock only for its first
-	// case, while x.At is still zero. Each reading of a virtual clock is a call of the store.
+	// Each entry needs the time at which it is written. A dry run writes nothing, so it reads the clock only once,
+	// because reading a virtual clock queries the store.
 	if !x.DryRun || x.At.IsZero() {
 		x.At, err = x.commandTime(ctx, sub.cmd.At)
 		if err != nil {
@@ -291,9 +301,11 @@ func (x *migrator) newSubmission(ctx context.Context, by string, key store.Key) 
 	return sub, err
 }
 
-// try decides a submission without storing anything. before is the case brought up to date, as the migration finds it.
-// A refusal is part of the result, and no error. sub is a copy, because prepare changes it and the original may be
-// sent.
+// try works out in memory what migrating a case would do, without storing anything. It returns the case as it would be
+// just before the migration, after any due timers have fired, and the migration's outcome. A refusal is reported in
+// result, not in err.
+//
+// The submission is passed by value because preparing modifies it, and the caller may still execute the original.
 func (x *migrator) try(
 	ctx context.Context, stored txn.StoredCase, sub submission,
 ) (before *casefile.Case, result presenter.MigrationResult, err error) {
@@ -302,17 +314,17 @@ func (x *migrator) try(
 		return nil, result, errmap.Wrap(err)
 	}
 	if state.Calendar(stored.Calendar) == nil {
-		// The case uses a calendar that was recorded after this copy of the register was read.
+		// The case uses a calendar that is newer than this copy of the configuration log.
 		state, err = x.Node.ConfigLogs.Refresh(ctx, stored.District)
 		if err != nil {
 			return nil, result, errmap.Wrap(err)
 		}
 	}
 
-	// A decision without a command brings the case up to date: it fires the timers that are due, and applies the
-	// register's new records. The second decision then begins with the entry of the migration itself.
+	// First run the decider without a command, to fire due timers and apply configuration changes. The first entry of
+	// the second decision is then the migration itself.
 	var timers decider.Decision
-	asked := calendar.Later(sub.now, stored.At) // the case may have moved since a dry run began
+	asked := calendar.Later(sub.now, stored.At) // the case may have changed since the dry run read the clock
 	now := directory.AfterLastRecord(state, asked)
 	if err := decider.DecideIn(stored.Machine, state, state.Timeline, stored.Case, nil, now, &timers); err != nil {
 		return nil, result, errmap.Wrap(err)

@@ -18,19 +18,25 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Reassignment mirrors engine.Reassignment, which documents it.
+// Reassignment asks for all open cases of one officer to be given to another officer. See engine.Reassignment for the
+// fields.
 type Reassignment struct {
 	From, To string
 	Actor    string
 	DryRun   bool
 }
 
-// BeginReassignment checks the right and the names. It returns the actor's own scope, so that the operator moves
-// only what the actor may see, and the response without its cases.
+// BeginReassignment validates a request to give all open cases of one officer to another officer. It checks that the
+// caller may act on cases, and looks up the officers.
+//
+// The first result is the scope (identity and rights) of the officer who orders the reassignment. Use it to list and
+// assign the cases, so that only cases visible to that officer are moved. The second result is the response, with its
+// lists of cases still empty.
 func BeginReassignment(
 	ctx context.Context, scope snapshot.Scope, asked Reassignment,
 ) (leader snapshot.Scope, _ view.Reassignment, err error) {
-	// A dry run writes nothing, so it need not be rejected, as a change is, while the clock is not trusted.
+	// Treat a dry run as a query. It writes nothing, so it can run even while changes are blocked because the clock is
+	// not trusted.
 	mode := core.Change
 	if asked.DryRun {
 		mode = core.ConfigLogQuery
@@ -63,7 +69,7 @@ func BeginReassignment(
 		return view.Person{ID: id, Name: names.Officer(id)}, nil
 	}
 
-	// The operator gives up its own rights, and takes those of the leader whom it names.
+	// Replace the operator's unlimited rights with the rights of the officer named in asked.Actor.
 	leader = scope.ConfinedTo(district)
 	if call.IsOperator {
 		actor, err := findOfficer(asked.Actor)
@@ -96,8 +102,9 @@ func BeginReassignment(
 	}, nil
 }
 
-// TryAssignEach is the dry run of a reassignment. It returns the refusal that the option Assign has in each case, or
-// nil in its place. It is one query, which loads a page at a time.
+// TryAssignEach checks whether each of the cases could be assigned to the given officer, without changing anything. It
+// implements the dry run of a reassignment. refusals[i] says why cases[i] would be refused, or is nil if the assignment
+// would succeed.
 func TryAssignEach(
 	ctx context.Context, scope snapshot.Scope, cases []view.ListedCase, officer string,
 ) (refusals []*view.RefusalDetail, err error) {
@@ -129,7 +136,8 @@ func TryAssignEach(
 	return refusals, nil
 }
 
-// tryCommand returns why a case would refuse a command, as Client.Options does, or nil.
+// tryCommand checks whether a case would accept cmd, without writing anything. It returns the reason why cmd would be
+// refused, or nil if cmd is allowed. The checks are the same as in [Options].
 func (x executor) tryCommand(ctx context.Context, subject *presenter.Case, cmd Command) (*view.RefusalDetail, error) {
 	sub, err := x.trialSubmission(ctx, cmd)
 	if err != nil {

@@ -15,7 +15,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// findRecipient sets sub.recipient, if the submission may choose how the result is sent, or may issue it.
+// findRecipient looks up how the applicant wants to get the result, such as by post, and whether an address is known.
+// It stores the answer in sub.recipient. The decider needs it to insist on an address for the post or a file for a
+// download, but cannot read personal data itself.
+//
+// To save a read, sub.recipient stays nil if the command can neither choose the delivery method nor issue a result.
 func (x executor) findRecipient(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
@@ -25,10 +29,10 @@ func (x executor) findRecipient(
 		return nil
 	}
 
-	// The result of a part goes the way that was chosen for the whole.
+	// If this child case is one part of a larger application, use the delivery method of its parent.
 	if ref := file.Parent; ref.District == file.District && file.Value(procedure.IsPart).Int == 1 {
 		parent, err := x.LoadCase(ctx, record.CaseKey(ref.District, ref.Case))
-		if errors.Is(err, store.ErrCorrupt) { // the part can be finished without it
+		if errors.Is(err, store.ErrCorrupt) { // a damaged parent must not block the child
 			return nil
 		}
 		if err != nil {
@@ -57,8 +61,8 @@ func (x executor) findRecipient(
 	return nil
 }
 
-// asksForDelivery reports whether a move of the case's state asks how the result is sent. Its form says whether the
-// post needs an address before anything is chosen.
+// asksForDelivery reports whether any transition from the case's current state asks how the result should be delivered.
+// The form for such a transition must say whether delivery by post still needs an address.
 func asksForDelivery(machine *procedure.Machine, file *casefile.Case) bool {
 	isDelivery := func(need procedure.Need) bool { return need.Name == procedure.ResultBy }
 	return file.Started() && slices.ContainsFunc(machine.State(file.State).Transitions, func(transition *procedure.Transition) bool {
@@ -66,7 +70,8 @@ func asksForDelivery(machine *procedure.Machine, file *casefile.Case) bool {
 	})
 }
 
-// findRecipientForForm is findRecipient for a form, which must not betray values that the caller may not read.
+// findRecipientForForm calls [executor.findRecipient] to look up the applicant's delivery details for a form. It does
+// nothing if the caller may not read the case's personal data, because the form could reveal that data.
 func (x executor) findRecipientForForm(ctx context.Context, sub *submission, subject *presenter.Case) error {
 	if subject.File.Started() {
 		mayRead, err := x.Rights.MayRead(ctx, subject.Machine, subject.File)

@@ -18,23 +18,24 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// explainError explains an error of the node in terms of the submission.
+// explainError converts a low-level error from loading or committing the case of sub into an error for the API's
+// caller. For example, store.ErrNotFound becomes an error that names the missing case or procedure.
 func (x executor) explainError(ctx context.Context, sub *submission, err error) error {
-	// The caller's own function, Command.InTx, has failed. This test comes first, so that an error of that function is
-	// not taken for a conflict or a missing case below.
+	// Check first whether the caller's own Command.InTx function failed, so that its error is not mistaken for a
+	// conflict or a missing case.
 	if failure, ok := errors.AsType[*store.ProgramError](err); ok {
 		return programError(failure)
 	}
-	if errors.Is(err, concurrent.ErrOvertaken) { // other writers were faster on every attempt to commit
+	if errors.Is(err, concurrent.ErrOvertaken) { // every attempt to commit lost to a concurrent writer
 		return errs.New(errs.ErrConflict, "too many people are changing the case at once").
 			WithHint("try again").WithCause(err)
 	}
-	// A submission without newCase is for an existing case, so what was not found is that case.
+	// The command is for an existing case, so "not found" refers to that case.
 	if sub.newCase == nil {
 		return errmap.NotFound(err, errmap.NoCase(sub.key.Case.String()))
 	}
 
-	// An opening has no case yet, so what was not found is its district or its procedure.
+	// The command opens a new case, so "not found" refers to the district or the procedure.
 	switch {
 	case errors.Is(err, directory.ErrNoDistrict):
 		return errmap.NoDistrict(sub.key.District)
@@ -46,7 +47,9 @@ func (x executor) explainError(ctx context.Context, sub *submission, err error) 
 	return errmap.Wrap(err)
 }
 
-// programError returns the error for a failure of Command.InTx. The function's own error is returned as it is.
+// programError returns the error to report when Command.InTx fails. InTx is a callback that the embedding program runs
+// inside the command's database transaction. A timeout or a broken transaction gets an explanatory error. Any other
+// error comes from the callback, and is returned unchanged.
 func programError(failure *store.ProgramError) error {
 	switch err := failure.Err; {
 	case errors.Is(err, store.ErrTooSlow):
@@ -59,7 +62,9 @@ func programError(failure *store.ProgramError) error {
 	return failure.Err
 }
 
-// loopPolicyError returns the refusal that a RefusedByPolicy entry records.
+// loopPolicyError rebuilds the error for a command that was refused because two units had sent the case back and forth
+// too often. Such a refusal is recorded in the journal as a RefusedByPolicy entry. loopPolicyError is called with that
+// entry when the command is retried.
 func (x executor) loopPolicyError(ctx context.Context, sub *submission, entry *journal.Entry) error {
 	current, err := x.LoadCase(ctx, sub.key)
 	if err != nil {
@@ -79,7 +84,8 @@ func (x executor) loopPolicyError(ctx context.Context, sub *submission, entry *j
 	return x.refusalError(ctx, sub, current.Machine, refusal)
 }
 
-// refusalError returns the refusal of a procedure as an error.
+// refusalError converts the decider's refusal of a command into an error for the API's caller. It modifies refusal, so
+// that the message names officers and districts instead of showing their IDs.
 func (x executor) refusalError(
 	ctx context.Context, sub *submission, machine *procedure.Machine, refusal *casefile.Refusal,
 ) *errs.RefusedError {
@@ -89,8 +95,9 @@ func (x executor) refusalError(
 	return refused
 }
 
-// withUnseen adds the entries after lastSeen to the refusal of a stale command, so that an officer sees what has
-// happened meanwhile.
+// withUnseen handles a command that was refused because the case changed after the sender had read it. It adds the
+// entries after sequence number lastSeen to refused.Detail.Since, so that the sender can see what happened in the
+// meantime. It always returns refused, and leaves other kinds of refusal unchanged.
 func (x executor) withUnseen(ctx context.Context, sub *submission, lastSeen int64, refused *errs.RefusedError) error {
 	if refused.Detail.Code != casefile.CodeStale {
 		return refused
@@ -98,7 +105,7 @@ func (x executor) withUnseen(ctx context.Context, sub *submission, lastSeen int6
 
 	current, err := x.Read.Case(ctx, sub.key)
 	if err != nil {
-		return refused // the refusal stands, and the caller can read the journal later
+		return refused // the entries are optional, so still report the refusal
 	}
 	for i := lastSeen; i < int64(len(current.Entries)); i++ {
 		refused.Detail.Since = append(refused.Detail.Since, current.Entry(&current.Entries[i]))
@@ -106,18 +113,19 @@ func (x executor) withUnseen(ctx context.Context, sub *submission, lastSeen int6
 	return refused
 }
 
-// useDisplayNames replaces the ids of officers and districts in a refusal's reason with their display names. It also
-// withholds from another district's desk why a unit that it has named is not allowed.
+// useDisplayNames rewrites the message of refusal for display, replacing the IDs of officers and districts with their
+// names. If the sender works in another district, it also hides why a chosen unit is invalid, because the explanation
+// could reveal this district's units.
 func (x executor) useDisplayNames(ctx context.Context, sub *submission, refusal *casefile.Refusal) {
 	district := sub.key.District
 
-	// The ids stay if the names cannot be read.
+	// Keep the IDs if the names cannot be loaded.
 	if names, err := x.Districts.DisplayNames(ctx, district); err == nil {
 		refusal.UseDisplayNames(names.Officer)
 	}
 
-	// If a command names a unit that is not allowed, the reason may quote that unit's title. Another district's desk
-	// must not be able to look units up in this way. If it named none, the reason stays, such as that it must choose.
+	// The reason why a unit is invalid may quote the unit's title, which would let another district's desk look up
+	// units. Other problems, such as a missing unit, reveal nothing and keep their reasons.
 	for i := range refusal.Fields {
 		bad := &refusal.Fields[i]
 		isUnit := bad.Key == casefile.UnitName || strings.HasPrefix(bad.Key, casefile.UnitPrefix)
@@ -127,7 +135,7 @@ func (x executor) useDisplayNames(ctx context.Context, sub *submission, refusal 
 		}
 	}
 
-	// This refusal says that the district was merged into another. Its reason is written again with their titles.
+	// The district was merged into another. Rebuild the message with the titles of both districts.
 	if refusal.Code == casefile.CodeContinued {
 		former := x.Districts.DistrictTitle(ctx, district)
 		successor := x.Districts.DistrictTitle(ctx, refusal.Names[0])
@@ -135,8 +143,11 @@ func (x executor) useDisplayNames(ctx context.Context, sub *submission, refusal 
 	}
 }
 
-// unlessRetry returns the refusal of an opening, or nil if a command with its id was accepted under other rules. The
-// opening then gets the first answer; told to change it, the caller would open a second case.
+// unlessRetry returns the given refusal, unless a command with the ID of sub has already been accepted. It then returns
+// nil, so that the retry goes on and gets its original result.
+//
+// Use it for checks on opening a case that may have passed the first time but fail now. If a retry were refused, the
+// caller might change the command and open a second case.
 func (x executor) unlessRetry(ctx context.Context, sub *submission, refusal error) error {
 	_, err := x.Store.Command(ctx, sub.key.District, sub.id)
 	if errors.Is(err, store.ErrNotFound) {

@@ -11,17 +11,18 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// answer turns the outcome of a transaction into a result or a refusal.
+// answer builds the response to a command after tx has finished. It returns the original result if the command is a
+// retry, an error if the command was refused, and otherwise the newly committed result.
 func (x executor) answer(ctx context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn) (Result, error) {
 	switch outcome := &tx.Result; {
-	case outcome.First != nil: // a command with this id was accepted before
+	case outcome.First != nil: // a command with this ID was accepted before
 		return x.replay(ctx, sub, *outcome.First)
 	case outcome.Refusal != nil:
 		nameWhoMayRule(cmd, outcome.Refusal)
 		refused := x.refusalError(ctx, sub, tx.Loaded.Machine, outcome.Refusal)
 		return Result{}, x.withUnseen(ctx, sub, cmd.Expect, refused)
 	default:
-		// This marks the entry's uploads as used, so that a later command that names them is refused.
+		// Mark the entry's uploads as used, so that no later command can attach them again.
 		x.Node.Cases.KeepAttachments(ctx, outcome.Entry)
 		return x.acceptedResult(ctx, sub, cmd, tx), nil
 	}
@@ -31,16 +32,17 @@ func (x executor) answer(ctx context.Context, sub *submission, cmd *decider.Comm
 func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn) Result {
 	committed := &tx.Result
 
-	// The result names these limits too, but a worker of Engine.Work sees no result.
+	// A time limit has no due date if it ends after the last day of the calendar. The result lists such limits, but log
+	// them too, because a worker of Engine.Work never sees the result.
 	beyondCalendar := committed.After.BeyondCalendar()
 	if len(beyondCalendar) > 0 {
 		x.Config.Log.WarnContext(ctx, "a time limit has no due date, because it ends after the calendar; load a longer calendar",
 			"district", sub.key.District, "case", sub.key.Case.String(), "limits", beyondCalendar)
 	}
 
-	// Correcting the time of receipt can migrate the case to another version of its procedure. The entry of
-	// Client.Migrate changes the rules too, but is no correction. Its command has no Versions to take the machine from,
-	// and Migrate does not use the result's machine.
+	// Correcting the time of receipt can migrate the case to another version of the procedure, which shows as a
+	// different RulesHash. Return the new version then. Client.Migrate also changes the version, but it sets no
+	// cmd.Versions and does not use the returned Machine.
 	machine := tx.Loaded.Machine
 	if committed.Entry.Correction != nil && committed.After.RulesHash != machine.RulesHash {
 		machine = cmd.Versions.For(committed.Entry.Kind)
@@ -57,7 +59,9 @@ func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *deci
 	}
 }
 
-// FoldAfter folds the case of a replayed result, up to the last entry that its command caused. It checks no right.
+// FoldAfter rebuilds a case from its journal, as it was just after the command that produced the given result. The case
+// includes any automatic entries that the command triggered. FoldAfter is needed when the result does not carry the
+// case, as after a retry. It does not check access rights.
 func FoldAfter(ctx context.Context, call *core.Call, result *Result) (txn.StoredCase, error) {
 	key := record.CaseKey(result.District, result.Case)
 	last := result.RawEntry.Seq
@@ -65,7 +69,7 @@ func FoldAfter(ctx context.Context, call *core.Call, result *Result) (txn.Stored
 		if err != nil {
 			return txn.StoredCase{}, err
 		}
-		// The engine appends the consequences of a command at the command's own time, and under no command id.
+		// An entry that the command triggered has the command's timestamp, the engine as its actor, and no command ID.
 		isConsequence := entry.Actor == journal.Engine && entry.Command == "" && entry.At.Equal(result.RawEntry.At)
 		if !isConsequence {
 			break
@@ -73,7 +77,7 @@ func FoldAfter(ctx context.Context, call *core.Call, result *Result) (txn.Stored
 		last = entry.Seq
 	}
 
-	// The fields of a Result are exported, so they may name a case or an entry that does not exist.
+	// The API's caller can fill in a Result, so the case or the entry may not exist.
 	folded, err := call.Node.Cases.Fold(ctx, key, last)
 	if err != nil {
 		return txn.StoredCase{}, errmap.NotFound(err, errmap.NoCase(result.Case))

@@ -17,26 +17,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// findNumberHolder sets sub.numberTakenBy, if an officer's submission gives a case the number of a result that another
-// case of the procedure got this year, in the same district or another of its lineage, as after a merger. It ignores
-// the cases that the caller may not see.
+// findNumberHolder checks whether a reference number is already in use, when an officer enters it for a result such as
+// a permit. If another case of the same procedure used it this year, findNumberHolder sets sub.numberTakenBy to the
+// case number of that case. It searches the district and any districts merged with it, and ignores cases that are
+// hidden from the caller.
 //
-// Nothing locks the number, so two commands at the same moment can both get it. The check is meant for a person's slip
-// of the hand.
+// The check is meant to catch typing mistakes. It takes no lock, so two concurrent commands can both use the same
+// reference number.
 func (x executor) findNumberHolder(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
 	sub.numberTakenBy = "" // an earlier attempt to commit may have set it
 
 	number := record.NormalResultNumber(sub.input.Text(procedure.ResultNumber))
-	// The head who confirms a correction is warned as its requester was. A submission for forms may name no event.
+	// Warn the head who confirms a correction of the number too. Event is empty when the caller lists all available
+	// actions.
 	mayConfirm := file.Pending != nil && (sub.cmd.Event == journal.EventConfirm || sub.cmd.Event == "")
 	if number == "" && mayConfirm {
 		number = resultNumberIn(file.Pending.Data)
 	}
 
-	keepsNumber := number == resultNumberIn(file.Data) // a reissued result may do so, even if its number is shared
-	// A program could not answer the refusal, and an applicant may see no other case.
+	// A reissued result may keep its number, even if another case shares that number.
+	keepsNumber := number == resultNumberIn(file.Data)
+	// Skip programs, which could not respond to the refusal, and applicants, who must not learn of other cases.
 	isExempt := sub.cmd.Actor == journal.Program || sub.cmd.Actor == journal.Applicant
 	if number == "" || keepsNumber || isExempt {
 		return nil
@@ -59,11 +62,14 @@ func (x executor) findNumberHolder(
 	return nil
 }
 
-// numberHolderIn returns the number of a case in one log whose result got a normalised number this year, or "".
+// numberHolderIn searches one district for a result, such as a permit, that got the given reference number this year.
+// It returns the case number of the case that issued the result, or "" if the caller can see no such case.
+//
+// The log parameter is the district's ID. The reference number must be normalised by [record.NormalResultNumber].
 func (x executor) numberHolderIn(
 	ctx context.Context, log, procedureName, number string, now time.Time,
 ) (string, error) {
-	// The index has no years, but an office's book gives a number about once a year, so this finds few cases.
+	// The index covers all years. An office uses each number about once a year, so the search still finds few cases.
 	text := record.ResultNumberSearchText(procedureName, number)
 	ids, err := x.Store.Search(ctx, log, text, math.MaxInt32)
 	if err != nil {
@@ -72,7 +78,8 @@ func (x executor) numberHolderIn(
 
 	for _, id := range ids {
 		other, err := x.Read.Case(ctx, store.Key{District: log, Case: id})
-		// A case that was opened after the client's time is not found. A damaged one must not hold up the others.
+		// Skip a case that was opened after the time being queried, and so is not found. Skip a damaged case too, so
+		// that it does not block commands on other cases.
 		if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 			continue
 		}
@@ -80,7 +87,7 @@ func (x executor) numberHolderIn(
 			return "", err
 		}
 
-		// The caller is told the holder's number, which must not reveal a case that is hidden from them.
+		// Skip a case that is hidden from the caller, because the refusal would reveal its number.
 		isHidden, err := x.Rights.IsHidden(ctx, other.Machine, other.File)
 		if err != nil {
 			return "", err
@@ -92,8 +99,9 @@ func (x executor) numberHolderIn(
 	return "", nil
 }
 
-// gotNumberInYearOf reports whether a case has a normalised number, and was given it in the calendar year of now. A
-// number that has been corrected since is free again.
+// gotNumberInYearOf reports whether the case's result, such as a permit, has the given reference number and got it in
+// the same calendar year as now. A number that has since been corrected does not count. The number must be normalised
+// by [record.NormalResultNumber].
 func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
 	year := h.Calendar.Local(now).Year()
 	givesNumber := func(e history.Entry) bool {
@@ -102,7 +110,9 @@ func gotNumberInYearOf(h *history.History, number string, now time.Time) bool {
 	return resultNumberIn(h.Case.Data) == number && slices.ContainsFunc(h.Entries, givesNumber)
 }
 
-// resultNumberIn returns the normalised number of a result among some data, or "" if there is none or it is personal.
+// resultNumberIn returns the reference number of a result, such as a permit number, from a list of field values. The
+// number is normalised for comparison. It is "" if the field is missing, or holds personal data and so is not in the
+// journal.
 func resultNumberIn(data []journal.FieldValue) string {
 	i := slices.IndexFunc(data, func(d journal.FieldValue) bool { return d.Name == procedure.ResultNumber })
 	if i < 0 {

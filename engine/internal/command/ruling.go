@@ -18,26 +18,28 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// rulingValues are the keys in Command.Input that Rule takes besides the Reason.
+// rulingValues lists the keys in Command.Input, apart from the reason, that describe a ruling. A ruling is a unit
+// head's decision to excuse a period of delay or charge it to a unit.
 var rulingValues = []string{
 	casefile.RulingFrom, casefile.RulingTo, casefile.RulingHeldBy, casefile.RulingCharge, casefile.RulingRevoke,
 }
 
-// isRulingValue reports whether a key in Command.Input is one of rulingValues.
 func isRulingValue(name string) bool { return slices.Contains(rulingValues, name) }
 
-// parseRuling converts the values of Rule. One that cannot be read is no error here: the decision refuses it.
+// parseRuling parses the input of a ruling, which is a unit head's decision to excuse a period of delay or charge it to
+// a unit. Times without an offset are read in the given zone. The names of invalid values are listed in the result's
+// Unreadable field, so that the decider can refuse them later.
 func parseRuling(values input.Input, zone calendar.Zone) *decider.RulingInput {
 	ruling := &decider.RulingInput{}
 	valueOf := func(name string) string { return strings.TrimSpace(values.Text(name)) }
 	timeOf := func(name string) time.Time {
-		// An empty value is absent, not unreadable. A revocation takes no period, and the decision asks for a time that
-		// a ruling lacks.
+		// Treat an empty value as absent, not as invalid. Revoking a ruling needs no times, and the decider reports any
+		// required time that is missing.
 		at, ok := calendar.ParseInstant(valueOf(name), zone)
 		if !ok && valueOf(name) != "" {
 			ruling.Unreadable = append(ruling.Unreadable, name)
 		}
-		return at.Truncate(time.Second) // an account counts whole seconds
+		return at.Truncate(time.Second) // the time breakdown counts whole seconds
 	}
 
 	ruling.From = timeOf(casefile.RulingFrom)
@@ -46,7 +48,7 @@ func parseRuling(values input.Input, zone calendar.Zone) *decider.RulingInput {
 	ruling.Charge = valueOf(casefile.RulingCharge)
 
 	if text := valueOf(casefile.RulingRevoke); text != "" {
-		// Entries are numbered from 1, and a Revokes of 0 would mean that the command is no revocation.
+		// Reject 0, because Revokes == 0 means that nothing is revoked. Entries are numbered from 1.
 		seq, err := strconv.ParseInt(text, 10, 64)
 		if err != nil || seq < 1 {
 			ruling.Unreadable = append(ruling.Unreadable, casefile.RulingRevoke)
@@ -57,12 +59,12 @@ func parseRuling(values input.Input, zone calendar.Zone) *decider.RulingInput {
 	return ruling
 }
 
-// checkRuling checks a ruling against the spans of the case that tx has loaded, and leaves the result in the command
-// for the decision. It does nothing for any other command.
+// checkRuling validates a ruling, which is a unit head's decision to excuse a period of delay or charge it to a unit.
+// The decider cannot see who held the case in that period, so checkRuling stores any objection in cmd.Ruling.Refusal
+// for it. Other commands are left unchanged.
 //
-// It must precede every attempt to commit. A commit fails if the journal has grown since the case was loaded, or the
-// register has gained a record that is older than the ruling. So a ruling is stored only after the entries, and under
-// the heads, that were checked.
+// Call checkRuling before every attempt to commit. A commit fails if the journal or the earlier staff records have
+// changed since tx loaded them, so a stored ruling always matches the data that was checked.
 func checkRuling(ctx context.Context, tx *txn.Txn, cmd *decider.Command) error {
 	if cmd.Ruling == nil {
 		return nil
@@ -76,21 +78,25 @@ func checkRuling(ctx context.Context, tx *txn.Txn, cmd *decider.Command) error {
 	return nil
 }
 
-// nameWhoMayRule says whose time it is, and which head may rule on it, in the refusal of an officer who may rule on no
-// time at all. The decision cannot say that, because it does not see the spans. Any other refusal stays as it is.
+// nameWhoMayRule improves the error for an officer who tries to excuse or reassign a period of delay (a ruling) without
+// any authority to do so. The decider can give only a general reason. nameWhoMayRule replaces refusal.Reason with the
+// reason from [checkRuling], which says whose time it is and which head may decide. Other refusals are left unchanged.
 func nameWhoMayRule(cmd *decider.Command, refusal *casefile.Refusal) {
 	lacksRight := func(r *casefile.Refusal) bool { return r != nil && r.Code == casefile.CodeNotYours }
 	if cmd.Ruling == nil || !lacksRight(refusal) || !lacksRight(cmd.Ruling.Refusal) {
 		return
 	}
 
-	// A substitute must learn that a ruling is made only in person, and an applicant nothing of the account.
+	// Keep the general reason for a substitute, who must be told that only the head in person can rule. Keep it for an
+	// applicant too, who must not see the time breakdown.
 	if cmd.For == "" && cmd.Actor != journal.Applicant {
 		refusal.Reason = cmd.Ruling.Refusal.Reason
 	}
 }
 
-// addRulingPreview adds its effect to the option of a ruling, once the form is complete and the ruling is possible.
+// addRulingPreview shows the effect of a ruling before it is submitted. A ruling is a unit head's decision to excuse a
+// period of delay or charge it to a unit. addRulingPreview sets Preview in each of the options that is allowed and has
+// all its required fields filled in.
 func addRulingPreview(sub *submission, subject *presenter.Case, options []view.Option) {
 	isMissing := func(field view.FormField) bool { return field.Required && !field.IsGiven }
 	for i := range options {

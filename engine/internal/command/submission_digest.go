@@ -10,16 +10,16 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// digest returns the digest of the command for its entry, by which a retry is told from
-// another command with the same id, and the number of salted values in private.
+// digest returns a hash of the command's content, which is stored in its journal entry. When a command ID is used
+// again, the hash distinguishes a retry from a different command.
 //
-// The digest is salted with the salts of all those values. Once one of them is erased,
-// nobody can guess the value from the digest. A command without personal values needs no
-// salt, because the journal shows all of it.
+// The private parameter holds the command's personal values. Their random salts are mixed into the hash, so that nobody
+// can guess an erased value from it. The second result counts those salts, so that a caller can detect that some have
+// been erased.
 func (s *submission) digest(private []store.PrivateValue) (digest [32]byte, salted int) {
 	var salts [][]byte
 	for _, value := range private {
-		if len(value.Salt) > 0 { // handles and search values have none
+		if len(value.Salt) > 0 { // lookup hashes and search terms have no salt
 			salts = append(salts, value.Salt)
 		}
 	}
@@ -33,16 +33,17 @@ func (s *submission) digest(private []store.PrivateValue) (digest [32]byte, salt
 	return canonical.Digest(salt, content[:]), len(salts)
 }
 
-// contentHash returns the SHA-256 of the content by which one command is told from another with the same id. Not every
-// field is part of it: the time, the base and the channel, for example, may differ in a retry.
+// contentHash returns the SHA-256 hash of the parts of a command that must be identical in a retry. It leaves out parts
+// that may differ, such as the time, the ETag and the channel.
 //
-// Stored digests depend on the tags and on their order. If those changed, a retry would no longer be recognised.
+// Do not change the numeric tags or their order. Hashes in existing journals depend on them, so retries would no longer
+// be recognised.
 func (s *submission) contentHash() [32]byte {
 	cmd := &s.cmd
 	opening := s.opening
 	out := canonical.NewWriter(nil)
 
-	// An opening has no case yet that the caller could have named. It is identified by its own fields below.
+	// A command that opens a case names no existing case. The fields of opening, below, identify it instead.
 	if opening == nil {
 		out.Text(1, s.key.Case.String())
 	}
@@ -63,15 +64,16 @@ func (s *submission) contentHash() [32]byte {
 	return sha256.Sum256(out.Bytes())
 }
 
-// writeInput writes one key of an input with its value. It needs no procedure, so a retry has the same digest after the
-// case has migrated.
+// writeInput encodes one key and value of a command's input to out, as part of the hash that identifies a retry. The
+// encoding does not depend on the procedure, so a retry has the same hash even after the case has migrated to another
+// version.
 func writeInput(out *canonical.Writer, tag uint64, key string, value input.Value) {
 	start := out.Begin(tag)
 	defer out.End(start)
 	out.Item(1, key)
 
-	// A file counts by its content and its name, and not by its id, which differs for each upload. So a retry that has
-	// uploaded it again is the same command. Any other value, OnPaper included, has no files and counts by its texts.
+	// Identify a file by its content and name, not by its upload ID, so that a retry may upload the file again. Any
+	// other value, including OnPaper, has no files and is identified by its texts.
 	files, _ := filesOf(value)
 	for _, file := range files {
 		fileStart := out.Begin(2)

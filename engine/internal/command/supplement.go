@@ -14,8 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// findFiled sets sub.filed, if the submission supplements documents that have files. The entry then records the whole
-// list, so neither the decision nor a replay has to know that it was joined.
+// findFiled handles a command that supplies missing pages of a document. The new files add to the document instead of
+// replacing it, so findFiled loads the existing files into sub.filed. The journal entry then records the combined list,
+// so that neither the decider nor an audit has to merge lists.
 func (x executor) findFiled(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
@@ -42,14 +43,14 @@ func (x executor) findFiled(
 	}
 	sub.filed = map[string][]record.File{}
 	for _, document := range supplemented {
-		// An erased document has no files.
+		// Ignore a failure to decode, because an erased document simply has no files.
 		sub.filed[document.Name], _, _ = record.DecodeFiles(record.Find(private, document.Commitment))
 	}
 	return nil
 }
 
-// withFiled returns the given files of a document, followed by the earlier ones that they supplement. A file that is
-// sent again is listed once.
+// withFiled returns the complete list of files for a document: the newly given files, followed by the existing files
+// that [executor.findFiled] loaded. An existing file is left out if a new file has the same content.
 func (s *submission) withFiled(document string, given []record.File) []record.File {
 	files := slices.Clone(given)
 	for _, earlier := range s.filed[document] {
@@ -61,7 +62,8 @@ func (s *submission) withFiled(document string, given []record.File) []record.Fi
 	return files
 }
 
-// supplementsOnPaper reports whether a document gets pages on paper. It has then changed, although its files have not.
+// supplementsOnPaper reports whether the command adds pages on paper to a document that already has uploaded files. The
+// document must then count as changed, although its list of files stays the same.
 func (s *submission) supplementsOnPaper(document string) bool {
 	given, _ := filesOf(s.input[document])
 	return len(given) == 0 && len(s.filed[document]) > 0

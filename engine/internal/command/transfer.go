@@ -11,7 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// readReceiver is readDistricts for a transfer.
+// readReceiver validates the destination of a command that transfers a case to another district. If that district
+// cannot take the case, it records the reason in s.districtFieldErrors, so that the decider refuses the command. The
+// returned error reports only a failed lookup.
 func (s *submission) readReceiver(ctx context.Context, x executor, file *casefile.Case) error {
 	receiver := strings.TrimSpace(s.input.Text(journal.DistrictName))
 	if receiver == "" {
@@ -23,8 +25,9 @@ func (s *submission) readReceiver(ctx context.Context, x executor, file *casefil
 	return err
 }
 
-// deliverTransfer opens the successor at once, so that the officer can tell the applicant its number. After a failure
-// the scheduler does that.
+// deliverTransfer opens the new case in the receiving district right after a transfer is committed, so that the officer
+// can tell the applicant the new case number. A failure is only logged, because the background scheduler retries the
+// delivery.
 func (x executor) deliverTransfer(ctx context.Context, key store.Key, transfer *journal.Entry) {
 	if err := x.Node.Relay.DeliverTransfer(ctx, &scheduler.Message{From: key, Entry: *transfer}); err != nil {
 		x.Config.Log.WarnContext(ctx, "a transferred case has not arrived yet",

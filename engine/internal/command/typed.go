@@ -12,17 +12,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// currency matches the unit after an amount of money.
+// currency matches the name or symbol of the Vietnamese đồng at the end of an amount of money.
 //
 //i18n:keep vocabulary
 var currency = regexp.MustCompile(`(?i) ?(đồng|dong|vn[dđ]|đ|₫)$`)
 
-// shortYearReach is how many years from now a date may lie whose year has two digits. Beyond
-// that the century is in doubt: someone born on 5/3/45 was not born in 2045.
+// shortYearReach is the maximum distance, in years, between the current year and a year typed with two digits. Beyond
+// that the century is uncertain: somebody born on 5/3/45 was not born in 2045.
 const shortYearReach = 5
 
-// readTyped rewrites a value that a person typed in the form that programs use. The result
-// is false if it cannot be read for certain.
+// readTyped converts a value from the notation that a person typed to the standard notation for fieldType. For example,
+// the Vietnamese amount "1.250.000 đ" becomes "1250000", and the date "9/3/2026" becomes "2026-03-09". It returns false
+// if the value is invalid or ambiguous.
+//
+// Numbers are parsed in the language s.lang. The local parameter gives the time zone and the order of day and month.
 func (s *submission) readTyped(fieldType procedure.Type, typed string, local calendar.Zone) (string, bool) {
 	plain := strings.TrimSpace(i18n.Plain(typed))
 	isCertain := func(year int) bool {
@@ -32,18 +35,19 @@ func (s *submission) readTyped(fieldType procedure.Type, typed string, local cal
 	}
 
 	switch fieldType {
-	case procedure.Money: // without its unit, an amount is a whole number like any other
+	case procedure.Money: // without its currency, an amount is an ordinary integer
 		plain = currency.ReplaceAllString(plain, "")
 		fallthrough
 	case procedure.Integer:
-		// Spreadsheets add ",00". Three zeros are more likely the other language's thousands.
+		// Accept a fraction of one or two zeros, which spreadsheets add. Reject three zeros, which are more likely a
+		// group of thousands in the other language's notation.
 		number, ok := i18n.ParseNumber(plain, s.lang)
 		whole, fraction, _ := strings.Cut(number, ".")
 		isWhole := fraction == "" || fraction == "0" || fraction == "00"
 		return whole, ok && isWhole
 	case procedure.Decimal:
 		return i18n.ParseNumber(plain, s.lang)
-	case procedure.PersonalNumber: // people group its digits in various ways
+	case procedure.PersonalNumber: // people group the digits in various ways
 		return strings.NewReplacer(" ", "", ".", "", "-", "").Replace(plain), true
 	case procedure.Date:
 		date, ok := local.ParseDate(plain)
@@ -52,11 +56,13 @@ func (s *submission) readTyped(fieldType procedure.Type, typed string, local cal
 		at, ok := calendar.ParseTypedInstant(plain, local)
 		return at.Format(time.RFC3339Nano), ok && isCertain(local.Local(at).Year())
 	}
-	// The other types have no notation to rewrite, so their text stays exactly as it was typed.
+	// The other types have no local notation, so keep the text exactly as it was typed.
 	return typed, true
 }
 
-// fieldErrorOf says why a value that looks right for its field cannot be used, or returns the zero Text.
+// fieldErrorOf checks the text entered for field f for two problems that a type check misses. One is a malformed
+// telephone number or e-mail address. The other is a local time that is skipped when daylight saving time begins. It
+// returns a message for the user, or the zero Text if it finds no problem.
 func fieldErrorOf(f *procedure.Field, text string, local calendar.Zone) i18n.Text {
 	if f.Name == procedure.Phone && f.Type == procedure.String {
 		return presenter.ContactProblem(text, local.IsVietnam())

@@ -7,14 +7,18 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// HadNoTimeLeft reports whether the step had no time left when it came to whoever holds the case after an entry:
-// earlier visits had used up its allowance, or its due date had passed.
+// HadNoTimeLeft reports whether the current step was already out of time when its assignee received the case. The step
+// and the assignee are those just after entry seq. A step is out of time if its due date has passed, or if earlier
+// visits to the step have used up its time budget.
+//
+// Callers use it to avoid blaming an assignee for a due date that they could not have met.
 func (h *History) HadNoTimeLeft(seq int64) bool {
 	_, state := h.After(&h.Entries[seq-1])
 	if isUsedUp(state.StepTimer.Balance) || isUsedUp(state.Balance) {
 		return true
 	}
-	if state.StepTimer.Due.IsZero() || state.Wait != "" { // the limit of a wait is not the holder's time
+	// During a wait, the time limit does not apply to the assignee.
+	if state.StepTimer.Due.IsZero() || state.Wait != "" {
 		return false
 	}
 
@@ -28,8 +32,12 @@ func (h *History) HadNoTimeLeft(seq int64) bool {
 
 func isUsedUp(b sla.Balance) bool { return !b.IsZero() && b.Used >= b.Allowed }
 
-// bringsStepTo reports whether the entry begins a step, or hands it to a holder. An officer who takes a case from the
-// unit's queue could have done so earlier, and so got it when the unit did.
+// bringsStepTo reports whether an entry hands a step to the given assignee. Callers search backwards for such an entry
+// to learn when the assignee could start work. The entry qualifies if it enters a state, passes the case to another
+// unit or office, or gives the case to assignee.Officer.
+//
+// Claiming a case from the unit's queue does not count, because the officer could have claimed it as soon as the unit
+// received it.
 func (e *Entry) bringsStepTo(assignee journal.Assignee) bool {
 	was := e.Before.Assignee
 	if e.Kind.ChangesState() || e.Assignee.Party() != was.Party() {

@@ -7,17 +7,22 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// The functions of this file serve those who quote a correction, or judge the mistake that it corrects. Whose time the
-// corrected period was is for package account to say.
+// This file has helpers for code that displays a correction or assesses the mistake behind it. Package attribution
+// decides who is charged with the corrected period.
 
-// IsBacklogReceipt reports whether an entry dates the receipt of a case back to before the district adopted its
-// procedure. Nobody could have entered such a case sooner.
+// IsBacklogReceipt reports whether e backdates the receipt of an application to before the district began to run the
+// procedure in this system. Such a case could not have been entered when it arrived, so nobody is blamed for entering
+// it late. The entry shows this by naming no assignee for its Gap, the time from the receipt until the case was
+// entered.
 func IsBacklogReceipt(e *journal.Entry) bool {
 	return e.Kind == journal.ReceivedEarlier && e.Gap.Assignee.IsZero()
 }
 
-// StatedReceipts returns the entries that state when the application was received, in order. One that postpones the
-// receipt refutes those before it, which are left out.
+// StatedReceipts returns the entries that correct the time at which the application was received, in journal order. If
+// an entry moves that time later, the corrections before it were wrong and are left out.
+//
+// Entries of the same kind can instead correct when missing documents arrived. Those have Correction.Supply set, and
+// are skipped.
 func (h *History) StatedReceipts() (stated []*Entry) {
 	for i := range h.Entries {
 		e := &h.Entries[i]
@@ -32,8 +37,9 @@ func (h *History) StatedReceipts() (stated []*Entry) {
 	return stated
 }
 
-// CorrectedSupply returns when the applicant came, if an entry has ended the wait for them and its time was corrected
-// afterwards. Otherwise it returns zero.
+// CorrectedSupply returns the time at which missing documents really arrived, if an officer has corrected that time. It
+// takes the entry that ended the wait for those documents. If there are several corrections, the last one wins. If
+// there is none, the result is zero.
 func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 	if e.Before.Wait != procedure.WaitsForApplicant {
 		return time.Time{}
@@ -46,6 +52,7 @@ func (h *History) CorrectedSupply(e *Entry) (came time.Time) {
 	return came
 }
 
-// AtFault returns who entered the case late, for a ReceivedEarlier entry, or who ended it, for a Reopened one. It is
-// zero for a backlog. If no officer ended the case, it is the last holder.
+// AtFault returns the assignee responsible for the mistake that e corrects. For a ReceivedEarlier entry, that is
+// whoever entered the case late, or zero if the application predates the district's use of this system. For a Reopened
+// entry, it is the officer who ended the case, or the last assignee if no officer did.
 func (e *Entry) AtFault() journal.Assignee { return e.Gap.Assignee }

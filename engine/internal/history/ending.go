@@ -10,11 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Decided returns when the result or the refusal of the case was issued, or zero if it has none. Where a procedure
-// issues it only at the hand-over, or not at all, the case is decided when it is ready for collection, or else when it
-// ends as done or refused.
+// Decided returns the time at which the office issued its decision on the case, either a result or a refusal. It
+// returns zero if there is no decision yet, or if the case ended in another way, such as by withdrawal.
+//
+// Some procedures issue no document for the decision, or issue it only when the applicant collects it. Decided then
+// returns the time at which the office finished its work.
 func (h *History) Decided() (at time.Time) {
-	// A case that has ended otherwise, as by a withdrawal or a lapse, has no decision, whatever was issued on the way.
+	// A case that was withdrawn or lapsed, for example, has no decision, even if one was issued earlier.
 	if h.Case.Ended() && !isDecision(h.Case.Outcome) {
 		return time.Time{}
 	}
@@ -23,27 +25,30 @@ func (h *History) Decided() (at time.Time) {
 	for i := range entries {
 		e := &entries[i]
 		switch {
-		// A move that stays in its state or suspends the case can issue documents too, but does not date the decision.
+		// Require a change of state. A transition that stays in its state or suspends the case can issue documents too,
+		// but does not date the decision.
 		case e.Kind.ChangesState() && e.issuesDecision():
 			at = e.EffectiveAt()
-		case e.Route.IsReturn(): // the case is being worked on again
+		case e.Route.IsReturn(): // the case was sent back for more work
 			at = time.Time{}
 		case e.Settles && at.IsZero():
 			at = e.EffectiveAt()
 		}
-		if e.Settles { // a result issued later, at the hand-over, would date the decision by the applicant's visit
+		if e.Settles { // stop, so that the date does not depend on when the applicant collects the result
 			break
 		}
 	}
 	return at
 }
 
-// LastReissue returns the sequence number of the last entry that withdrew a result, or 0 if none did.
+// LastReissue returns the sequence number of the last entry that withdrew an incorrect result so that it could be
+// issued again. It returns 0 if there is no such entry.
 func (h *History) LastReissue() int64 {
 	return int64(len(h.Entries) - len(sinceLastReissue(h.Entries)))
 }
 
-// sinceLastReissue returns the entries after the last one that withdrew a result, or all if none did.
+// sinceLastReissue returns the entries that follow the last reissue, or all entries if there was none. A reissue
+// withdraws an incorrect result so that the office can issue a new one.
 func sinceLastReissue(entries []Entry) []Entry {
 	for i := range slices.Backward(entries) {
 		if entries[i].Reissues {
@@ -53,21 +58,25 @@ func sinceLastReissue(entries []Entry) []Entry {
 	return entries
 }
 
-// isDecision reports whether an outcome is a result or a refusal.
+// isDecision reports whether the outcome means that the application was granted or refused.
 func isDecision(outcome procedure.Outcome) bool {
 	return outcome == procedure.Done || outcome == procedure.Refused
 }
 
-// HandedOver returns when the applicant got the result or the refusal, or zero. That is the ending of a case that
-// awaited collection, or an ending that issues the result at the counter. A part hands nothing over: its parent does.
-// Nor does a case without a receipt, such as an internal task, by issuing its result.
+// HandedOver returns the time at which the applicant received the result or the refusal, or zero if that has not
+// happened. A hand-over is always the transition that ends the case. Either the applicant collects a decision that was
+// waiting for them, or the transition issues the result on the spot.
+//
+// The second kind counts only if the case deals with an applicant. So it does not count in a child case, or in a case
+// that never issued a receipt, such as an internal task.
 func (h *History) HandedOver() time.Time {
 	ending := h.FinalEntry()
 	if ending == nil || h.Case.Voided || !isDecision(ending.Outcome) {
 		return time.Time{}
 	}
 
-	// If the ending did not settle the case, an earlier entry did, and the result has awaited collection since.
+	// If the final entry did not resolve the case, an earlier entry did, and the decision has been waiting for
+	// collection since.
 	wasCollected := !ending.Settles && isHandedOverBy(ending.Actor)
 
 	issuesReceipt := func(e Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
@@ -80,7 +89,9 @@ func (h *History) HandedOver() time.Time {
 	return time.Time{}
 }
 
-// UndoesHandOver reports whether a Reopened entry takes the case back to where its result awaited collection.
+// UndoesHandOver reports whether a case was reopened only because its result had been wrongly recorded as collected.
+// The office had already finished its work, so the mistaken ending delayed nothing, and nobody is blamed for it. The
+// argument must be a Reopened entry.
 func (h *History) UndoesHandOver(reopening *Entry) bool {
 	undone := reopening.TakesBack - 1
 	if !isHandedOverBy(h.Entries[undone].Actor) {
@@ -89,27 +100,29 @@ func (h *History) UndoesHandOver(reopening *Entry) bool {
 	return slices.ContainsFunc(sinceLastReissue(h.Entries[:undone]), func(e Entry) bool { return e.Settles })
 }
 
-// isHandedOverBy reports whether an ending by that actor can be a hand-over, rather than the end of a time limit or of
-// the parent.
+// isHandedOverBy reports whether a case that the given actor ended may have been handed over to the applicant. It
+// returns false if the case was ended automatically, by a timeout or by its parent case.
 func isHandedOverBy(actor string) bool { return actor != journal.Engine && actor != journal.Parent }
 
 func (e *Entry) issuesDecision() bool {
 	return slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal)
 }
 
-// AgencyOf returns the outside body that a case waits for, or the zero Text. m is nil for an observed case.
+// AgencyOf returns the name of the outside agency that a case is waiting for, or the zero Text if there is none. The
+// procedure may be nil, as for a case imported from another system's log.
 func AgencyOf(m *procedure.Machine, c *casefile.Case) i18n.Text {
 	if m == nil || m.State(c.State) == nil || c.Ended() {
 		return i18n.Text{}
 	}
-	if c.AtDesk != "" { // the opinion's state is written as the office's own work, and so names no agency
+	if c.AtDesk != "" { // the front desk records the agency's answer, so the state itself names no agency
 		return c.Assignee.Office.Title(m)
 	}
 	return m.State(c.State).Agency
 }
 
-// SignatureOf returns the entry that signed the result or refusal which the entry with index at issues. It returns nil
-// if no signer or head did, as when the desk declines to receive a case.
+// SignatureOf finds the transition in which a decision was signed. The at parameter is the index in h.Entries of the
+// entry that issued the result or the refusal. SignatureOf returns nil if the decision was not made by a signing
+// officer or a unit head, as when the front desk declines to accept an application.
 func (h *History) SignatureOf(at int) *Entry {
 	for _, e := range slices.Backward(h.Entries[:at+1]) {
 		if e.Kind != journal.Moved {
@@ -120,7 +133,7 @@ func (h *History) SignatureOf(at int) *Entry {
 		if rank == procedure.RankSigner || rank == procedure.RankHead {
 			return &e
 		}
-		if rank != procedure.RankClerk { // only a clerk's moves may lie between the signature and the issue
+		if rank != procedure.RankClerk { // only a clerk's transitions may come between signing and issuing
 			return nil
 		}
 	}

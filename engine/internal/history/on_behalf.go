@@ -7,9 +7,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// OnBehalf returns the entries in which an officer made a move of the applicant's, with nothing to show that the
-// applicant wanted it: a withdrawal, or an answer that brings no document. A move that was taken back is blank here,
-// and so is a withdrawal after which the case was reopened.
+// OnBehalf returns the entries in which an officer acted in the applicant's name, with no document to show that the
+// applicant wanted it. In each entry, the officer either withdrew the application or answered a question for the
+// applicant. Callers tell the applicant about these entries, so that the applicant can object.
+//
+// A transition that was taken back is left out, and so is a withdrawal that was undone by reopening the case.
 func (h *History) OnBehalf() []*Entry {
 	var found []*Entry
 	for i := range h.Entries {
@@ -26,10 +28,12 @@ func (e *Entry) isOnBehalf() bool {
 		return false
 	}
 
-	// A supplement puts no words into the applicant's mouth, even if the desk has not listed its documents.
+	// Recording that missing documents arrived makes no statement for the applicant, even if the entry lists no
+	// documents.
 	isSupplement := len(e.Before.Lacks) > 0 || slices.Contains(e.Issued, procedure.Receipt)
 
-	// What the applicant has sent may have ended the wait in this state. The officer then only confirms that.
+	// Require that the case was still waiting. If the applicant had already ended the wait, the officer only confirms
+	// what they sent.
 	isAnswer := e.Before.Wait == procedure.WaitsForApplicant && !isSupplement
 	return isAnswer || e.Outcome == procedure.Withdrawn
 }

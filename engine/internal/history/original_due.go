@@ -12,46 +12,59 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// OriginalDue is what has become of the earliest due date that a matter was ever given.
+// OriginalDue describes the due date that the applicant was first given, and whether the office met it. Pauses and
+// extensions can postpone the legal due date, so a case can be legally on time and still miss its original due date. If
+// the due date is ever brought forward, the sooner date counts as the original.
 type OriginalDue struct {
 	Due time.Time
-	// Status is "" if a transfer has passed the promise on in time, so that the receiver is judged by it.
+	// Status says whether the date was met. It is "" if the case was promptly transferred to another district, which is
+	// then responsible for the date.
 	Status        casefile.OriginalDueStatus
 	Postponements []Postponement
 }
 
-// Postponement is the working time by which an entry has moved the legal date.
+// Postponement describes one move of a case's legal due date to a later date, as caused by an extension or a wait for
+// documents. Entry is the sequence number of the entry that caused it, and Time is the working time gained. AttestedBy
+// says who can confirm that the cause was real, such as the applicant or only the office itself.
 type Postponement struct {
 	Entry      int64
 	Time       time.Duration
 	AttestedBy journal.Attester
-	// To is the new legal date. It is zero if no date has been set since, as during a wait.
+	// To is the new legal due date. It is zero if no new date has been set, as during a wait.
 	To time.Time
-	// IsInherited reports that an earlier case moved the date. Entry is then the opening of this case.
+	// IsInherited is true if the date was moved in an earlier case that this case continues. Entry is then 1.
 	IsInherited bool
-	// IsAll marks an ending without a result or a refusal. Its Time is all that the matter had.
+	// IsAll is true if the case ended without a decision, as by withdrawal. Such an ending is treated as postponing all
+	// of the work, so Time covers the whole period since the application was received.
 	IsAll bool
 }
 
-// timeToEndWait is the working time that an officer has to end a wait for a date, which usually runs out at the close.
+// timeToEndWait is the working time that an officer may take to move a case on after a prescribed waiting period has
+// ended. Such a period usually ends at closing time, so the officer cannot act at once.
 const timeToEndWait = 8 * time.Hour
 
-// gravity ranks the statuses of a first promise that was missed.
+// gravity ranks the statuses of a missed original due date, from least to most serious. A miss is Confirmed if it is
+// explained by postponements that somebody other than the office confirms, and Unconfirmed if it rests on the office's
+// word. It is Late if even the postponed due date was missed. The other statuses have rank 0.
 var gravity = map[casefile.OriginalDueStatus]int{
 	casefile.OriginalDueConfirmed:   1,
 	casefile.OriginalDueUnconfirmed: 2,
 	casefile.OriginalDueLate:        3,
 }
 
-// OriginalDue returns the first promise that the case has missed, or else its latest. It returns nil for a child, and
-// for a case that has had no due date. It reads no relatives.
+// OriginalDue returns the due date that the applicant was promised before any postponements, and whether the office met
+// it. It returns nil for a child case, and for a case that has never had a due date. It does not need h.Relatives.
+//
+// A case with several timers has one original due date for each timer. OriginalDue then returns the most seriously
+// missed date. If none was missed, it returns the date that falls last.
 func (h *History) OriginalDue() (shown *OriginalDue) {
 	if h.Case.Parent.Case != "" {
 		return nil
 	}
 
 	for _, given := range h.ledger.OriginalDues {
-		// An inherited deadline that has not started here binds only until the case has one of its own.
+		// A due date inherited from an earlier case may belong to a timer that has not started in this case. It applies
+		// only until this case starts a timer of its own.
 		timer := h.Case.DeclaredTimer(given.Timer)
 		if timer == nil && len(h.Case.Timers) > 0 {
 			continue
@@ -63,7 +76,8 @@ func (h *History) OriginalDue() (shown *OriginalDue) {
 	return shown
 }
 
-// OriginalDueStatus returns the status of [History.OriginalDue], or "" if there is none.
+// OriginalDueStatus reports whether the office met the due date that the applicant was promised before any
+// postponements. It returns the Status of [History.OriginalDue], or "" if the case has no such date.
 func (h *History) OriginalDueStatus() casefile.OriginalDueStatus {
 	if promise := h.OriginalDue(); promise != nil {
 		return promise.Status
@@ -71,8 +85,15 @@ func (h *History) OriginalDueStatus() casefile.OriginalDueStatus {
 	return ""
 }
 
-// CountedOriginalDue is [History.OriginalDueStatus] for a table of statuses, or "" if that status counts in another
-// case of the application. Lateness counts where the application does, and every other status where the promise does.
+// CountedOriginalDue returns [History.OriginalDueStatus] for use in statistics, or "" if the status must not be counted
+// for this case. An application that was transferred between districts has a case in each of them, and must not be
+// counted twice.
+//
+// The status "late" counts in the first case that was already late when it was transferred. If there is none, it counts
+// in the last case.
+//
+// Any other status counts in the case that is responsible for the original due date. That is the case that gave the
+// date, but a prompt transfer passes the responsibility on to the next case.
 func (h *History) CountedOriginalDue() casefile.OriginalDueStatus {
 	status := h.OriginalDueStatus()
 	countsHere := h.Case.AnswersForOriginalDue()
@@ -85,8 +106,13 @@ func (h *History) CountedOriginalDue() casefile.OriginalDueStatus {
 	return status
 }
 
-// TimeGainedAsChild returns the working time beyond its first due date for which a punctual child has only the word of
-// its own office. It is 0 for any other case.
+// TimeGainedAsChild measures how much extra time the office of a child case granted to itself. Audits use it to find
+// such offices. The result is the working time used beyond the original due date, less any postponements that somebody
+// else confirmed or imposed.
+//
+// For example, a child finishes 16 working hours after its original due date, and its parent had granted 8 of them. The
+// result is 8 hours. A timer that missed even its postponed due date is ignored, because it is simply late. A case
+// without a parent returns 0.
 func (h *History) TimeGainedAsChild() (gain time.Duration) {
 	if h.Case.Parent.Case == "" {
 		return 0
@@ -98,7 +124,8 @@ func (h *History) TimeGainedAsChild() (gain time.Duration) {
 			continue
 		}
 
-		// If the timer has not run again since a wait, no legal date shows that wait.
+		// The second result stands for any time that the work took after the legal due date. That happens if the timer
+		// has not resumed since a wait, so that the date does not include the wait yet.
 		end, last := h.endOfWork(timer)
 		last.Time = h.Calendar.Between(given.LegalDate(), end)
 
@@ -113,14 +140,17 @@ func (h *History) TimeGainedAsChild() (gain time.Duration) {
 	return gain
 }
 
-// isImposed reports whether an entry of a child only follows its parent or the calendar.
+// isImposed reports whether an entry of a child case was caused by the parent case or by a correction of the calendar.
+// If such an entry postpones a due date, the child's own office did not grant itself that time.
 func (h *History) isImposed(e *Entry) bool {
 	isFromParent := e.Actor == journal.Parent || e.Child.ID == h.Case.Parent.Case
 	wasSuspendedByParent := e.Before != nil && e.Before.Suspension.Event == journal.EventParentSuspended
 	return isFromParent || wasSuspendedByParent || e.Kind == journal.Recomputed
 }
 
-// precedes reports whether a case shows p rather than other. A miss must not hide a graver one.
+// precedes reports whether p should be shown instead of other. A case with several timers has several original due
+// dates, but only one is shown. The more seriously missed date wins, as ranked by [gravity]. Of two equally serious
+// misses, the earlier date wins. If neither date was missed, the later date wins.
 func (p *OriginalDue) precedes(other *OriginalDue) bool {
 	switch {
 	case gravity[p.Status] != gravity[other.Status]:
@@ -131,7 +161,14 @@ func (p *OriginalDue) precedes(other *OriginalDue) bool {
 	return p.Due.After(other.Due)
 }
 
-// judgeOriginalDue judges the first promise of one deadline. timer is nil if that has not started in this case.
+// judgeOriginalDue works out whether the case met the original due date of one timer, which is the date promised before
+// any postponements. The result holds the status, and the extensions and waits that postponed the legal due date.
+//
+// The given parameter records the original date and its postponements. The timer is nil if the date was inherited from
+// an earlier case, and the timer has not started in this case.
+//
+// The status is "" if the case was transferred to another district promptly and in time, because that district is then
+// responsible for the date.
 func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) *OriginalDue {
 	legal := given.LegalDate()
 	end, last := h.endOfWork(timer)
@@ -142,8 +179,8 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 		return &OriginalDue{Due: given.Due}
 	}
 
-	// Under a later calendar, days off that were declared afterwards would shrink the miss. It serves only if that of
-	// the opening ends too soon.
+	// Measure with the calendar from when the case was opened, because days off that were declared later would shrink
+	// the delay. Use the latest calendar only if the first one does not cover the period.
 	cal := h.Entries[0].DayCalendar
 	if _, err := cal.OpenDays(given.Due, calendar.Later(legal, end)); err != nil {
 		cal = h.Calendar
@@ -160,7 +197,9 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 	case last.IsAll:
 		last.Time = cal.Between(h.Case.Received(), calendar.Later(legal, end))
 		promise.Postponements = append(promise.Postponements, last)
-	case end.After(legal) && !isLate: // the timer has not run again since a wait, so no new date shows that wait
+	// The work went on after the legal due date, yet is not late. The timer has not resumed since a wait, so the date
+	// does not include that wait. Add the difference as a last postponement.
+	case end.After(legal) && !isLate:
 		last.Time = cal.Between(legal, end)
 		last.AttestedBy = cmp.Or(given.NextAttester, last.AttestedBy)
 		promise.Postponements = append(promise.Postponements, last)
@@ -182,7 +221,8 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 	return promise
 }
 
-// inheritedDate returns the last legal date that a deadline had in the earlier cases, or zero if it had none.
+// inheritedDate returns the last legal due date that the named timer had in the earlier cases that this case continues,
+// as after a transfer. It returns zero if there is no such date.
 func (h *History) inheritedDate(timer string) time.Time {
 	for _, promise := range h.Case.Predecessor.OriginalDues {
 		if promise.Timer == timer {
@@ -192,8 +232,12 @@ func (h *History) inheritedDate(timer string) time.Time {
 	return time.Time{}
 }
 
-// wasRestartedByPromptTransfer reports whether a deadline had gained time only by prompt transfers when the case
-// arrived. That is not known of a refiling, whose promise is older than the application.
+// wasRestartedByPromptTransfer reports whether the timer started afresh because the case was transferred from another
+// district soon after the application was received. The procedure allows the time that such a restart gains. If there
+// were several transfers, all of them must have been prompt.
+//
+// The result is false if the application was filed again after an earlier one had ended. Its due date may then have
+// moved for other reasons too.
 func (h *History) wasRestartedByPromptTransfer(timer *sla.Timer) bool {
 	c := h.Case
 	isPrompt := c.CameByTransfer() && c.Origin.Case != "" && !c.Origin.HadOriginalDue
@@ -201,7 +245,12 @@ func (h *History) wasRestartedByPromptTransfer(timer *sla.Timer) bool {
 	return isPrompt && !isRefiling && timer != nil && timer.FirstStarted.Equal(c.Arrived)
 }
 
-// postponementsOf measures the moves of a legal date.
+// postponementsOf converts the recorded moves of a timer's legal due date into a list of [Postponement] values. It
+// measures each move in working time, using the given calendar.
+//
+// Some procedures prescribe a waiting period, and so themselves justify the postponement that it causes. But an officer
+// may leave the case waiting for more than timeToEndWait after the period ends. The postponement then rests only on the
+// office's word, and is marked AttestedByOffice.
 func postponementsOf(given *journal.OriginalDue, cal *calendar.Calendar) (all []Postponement) {
 	from := given.Due
 	for _, move := range given.Postponements {
@@ -216,7 +265,11 @@ func postponementsOf(given *journal.OriginalDue, cal *calendar.Calendar) (all []
 	return all
 }
 
-// isCovered reports whether the deductions that are not the office's cover a miss.
+// isCovered reports whether a missed original due date is explained by postponements that somebody other than the
+// office confirms. The miss parameter is the working time by which the date was missed. For example, a miss of 8 hours
+// is covered by a wait of 16 hours that the applicant confirmed.
+//
+// If the case ended without a decision, as by withdrawal, only the confirmation of that ending matters.
 func (p *OriginalDue) isCovered(miss time.Duration) bool {
 	var confirmed time.Duration
 	for _, postponement := range p.Postponements {
@@ -228,16 +281,21 @@ func (p *OriginalDue) isCovered(miss time.Duration) bool {
 			confirmed += postponement.Time
 		}
 	}
-	return confirmed > 0 && confirmed >= miss // a miss after hours has no working time, but still needs a witness
+	return confirmed > 0 && confirmed >= miss // a miss outside office hours is 0, but still needs confirmation
 }
 
-// hasMissed reports whether a deadline has missed a legal date, even if it was restarted or extended since.
+// hasMissed reports whether the timer had missed a legal due date by h.Until, even if it was restarted or extended
+// afterwards.
 func (h *History) hasMissed(timer *sla.Timer) bool {
 	return len(timer.Missed(h.Until)) > 0
 }
 
-// endOfWork returns when the work under a deadline ended, or Until if it is still owed. The deduction, which lacks its
-// time, is the one that applies if no legal date reaches that far.
+// endOfWork returns the time at which the work that a timer measures ended, for comparison with the timer's original
+// due date. It returns h.Until if the work is not finished. The timer is nil if it never started in this case.
+//
+// A pause is added to the legal due date only when the pause ends. So if the timer is still paused, work can go on
+// after that date without being late. Callers report the excess as one more postponement, which is the second result.
+// It names the entry that paused or ended the work, and who can confirm that entry. The caller fills in its Time.
 func (h *History) endOfWork(timer *sla.Timer) (time.Time, Postponement) {
 	halt := h.lastEntry(func(e *Entry) bool { return timer != nil && e.halts(timer.Name) })
 	hasStopped := timer != nil && !timer.Active
@@ -261,7 +319,7 @@ func (e *Entry) postponement() Postponement {
 	return Postponement{Entry: e.Seq, AttestedBy: e.AttestedBy}
 }
 
-// lastEntry returns the last entry that matches, or else the opening.
+// lastEntry returns the last entry for which matches returns true. If there is none, it returns the first entry.
 func (h *History) lastEntry(matches func(*Entry) bool) *Entry {
 	i := len(h.Entries) - 1
 	for i > 0 && !matches(&h.Entries[i]) {
@@ -270,7 +328,8 @@ func (h *History) lastEntry(matches func(*Entry) bool) *Entry {
 	return &h.Entries[i]
 }
 
-// isAbandoned reports whether the case has ended without a result or a refusal, even one that nobody collected.
+// isAbandoned reports whether the case ended without a decision, for example because it was withdrawn or cancelled as a
+// mistake. A case that lapsed only because nobody collected its result or refusal is not abandoned.
 func (h *History) isAbandoned() bool {
 	if h.Case.Voided {
 		return true
@@ -284,14 +343,18 @@ func (h *History) isAbandoned() bool {
 	return !wasUncollected && !wasIssued
 }
 
-// halts reports whether the entry pauses or stops a timer.
+// halts reports whether e pauses or stops the named timer.
 func (e *Entry) halts(timer string) bool {
 	return slices.ContainsFunc(e.TimerChanges, func(change sla.Change) bool {
 		return change.Timer == timer && (change.Kind == sla.Pause || change.Kind == sla.Stop)
 	})
 }
 
-// interrupts reports whether an entry that stops a timer only begins a wait, after which the timer can start again.
+// interrupts reports whether an entry stops the named timer only temporarily. The caller must already know that the
+// entry stops the timer.
+//
+// The stop is temporary if the entry begins a wait, and a later state of the procedure can start the timer again. The
+// search for that state ignores reissues of an incorrect result, because they are not the normal course of a case.
 func (e *Entry) interrupts(timer string) bool {
 	declared := e.Machine.Timer(timer)
 	if e.Wait == "" || e.Settles || declared == nil {

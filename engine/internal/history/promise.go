@@ -5,9 +5,12 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// MendsTypo reports whether an entry that promises a date only mends a typo in an apology, which is so if it is a
-// correction on the day on which the apology was recorded. Its date then counts as if it had been typed right. On a
-// later day the applicant has relied on the old date, so a correction is a new promise.
+// MendsTypo reports whether a change to a promised date only corrects a typing mistake. An office that will be late
+// sends the applicant an apology, which promises a new date. The apology parameter is the entry that records the
+// apology, and the promise parameter is a later entry that changes the date.
+//
+// A correction on the same day as the apology counts as fixing a typo. On a later day it counts as a new promise,
+// because the applicant has relied on the old date.
 func MendsTypo(cal *calendar.Calendar, promise, apology *journal.Entry) bool {
 	return promise.Kind == journal.Corrected && cal.DateOf(promise.At) == cal.DateOf(apology.At)
 }

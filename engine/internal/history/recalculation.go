@@ -10,21 +10,27 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Recalculation is a run of a timer to which a corrected calendar gave a later due date afterwards. The entries of the run
-// keep the due date of their time, so whoever judges the run must ask [History.DueOf] or [History.Expiry].
+// Recalculation records that a timer's due date was moved retroactively because the calendar was corrected, as when an
+// office closure is entered late. Earlier entries still show the old due date, so use [History.DueOf] or
+// [History.Expiry] to decide whether the work was late.
+//
+// Run identifies one run of the timer, from a start to the next stop.
 type Recalculation struct {
-	// Timer is a case timer's name or sla.Step.
+	// Timer is the name of a case timer, or [sla.StepTimer].
 	Timer       string
 	Run         int
 	OldDue, Due time.Time
-	// Entry is the Recomputed entry that records the new due date.
+	// Entry is the entry that records the new due date.
 	Entry *journal.Entry
-	// EndsLateness reports that the limit had ended by the new due date.
+	// EndsLateness is true if the work had ended late, but is on time by the new due date.
 	EndsLateness bool
 }
 
-// EndsLateness reports whether a change gives a limit of c that ended late a due date which it met. No entry need say
-// so, because a limit that became late after it had ended has no expiry to lift.
+// EndsLateness reports whether a recalculated due date turns finished late work into work that was on time. This can
+// happen when an office closure is added to the calendar afterwards. Pass the case as it was before the change.
+//
+// Callers cannot simply look for a Retracted entry, which withdraws the record that a timer expired. Work can also
+// become late after it has ended, if a correction brings its due date forward. It then has no such record to withdraw.
 func EndsLateness(c *casefile.Case, change *sla.Change) bool {
 	timer := c.Timer(change.Timer)
 	if change.Kind != sla.Recalculate || timer == nil || change.Past > len(timer.Past) {
@@ -36,7 +42,9 @@ func EndsLateness(c *casefile.Case, change *sla.Change) bool {
 	return timer.EndedLate() && !timer.Stopped.After(change.Due)
 }
 
-// noteRecalculations updates Recounts for an entry.
+// noteRecalculations handles an entry that applies a calendar correction, such as an office closure that was entered
+// late. It appends to h.Recalculations the changed due dates of stopped timers and of replaced time limits. It ignores
+// other entries. Call it before applying the entry to h.Case.
 func (h *History) noteRecalculations(e *journal.Entry) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
@@ -48,7 +56,8 @@ func (h *History) noteRecalculations(e *journal.Entry) {
 	}
 }
 
-// recalculationRetractedBy returns the recount because of which e withdraws an overdue record, or nil.
+// recalculationRetractedBy returns the calendar correction that caused e, if e retracts an earlier record that an
+// office was overdue. It returns nil if e is another kind of entry, or if the retraction had another cause.
 func (h *History) recalculationRetractedBy(e *journal.Entry) *Recalculation {
 	if e.Kind != journal.Retracted || e.Deadline.Class != journal.Overdue {
 		return nil
@@ -64,18 +73,22 @@ func (h *History) recalculationRetractedBy(e *journal.Entry) *Recalculation {
 	return nil
 }
 
-// DueOf returns the due date of a timer from an entry's Before, after all recounts of its run.
+// DueOf returns the due date of timer t after any later corrections of the calendar. Use it for a timer from
+// [Entry.Before], whose Due field still has the date that applied at the time.
 func (h *History) DueOf(t *sla.Timer) time.Time {
 	return h.recalculatedDue(t.Name, t.Run, t.Due)
 }
 
-// WasLateAt reports whether a timer from an entry's Before had expired at an instant, after all recounts of its run.
+// WasLateAt reports whether timer t was overdue at the given time, allowing for later corrections of the calendar. The
+// timer must be in the state that it had at that time, as in [Entry.Before].
 func (h *History) WasLateAt(t *sla.Timer, at time.Time) bool {
 	due := h.DueOf(t)
 	return t.Expired && (due.Equal(t.Due) || at.After(due))
 }
 
-// recalculatedDue returns what has become of a due date of a run. Each recount may move the date that an earlier one set.
+// recalculatedDue applies the calendar corrections in h.Recalculations to a due date from the given run of the named
+// timer. It returns the corrected date, or due if no correction applies. Corrections are applied in order, because each
+// may move the date that an earlier one set.
 func (h *History) recalculatedDue(timer string, run int, due time.Time) time.Time {
 	for i := range h.Recalculations {
 		recalculation := &h.Recalculations[i]
@@ -86,9 +99,12 @@ func (h *History) recalculatedDue(timer string, run int, due time.Time) time.Tim
 	return due
 }
 
-// Expiry returns an Expired entry as it would have been written if the calendar had been right from the start: with the
-// recounted due date and, if the run was still going on then, with the holder of that time. It returns e itself if the
-// due date has not changed. Otherwise Seq may be that of another entry, so cite e and not the result.
+// Expiry takes an entry that records a missed due date, and returns that entry as adjusted for later corrections of the
+// calendar. If no correction changed the due date, it returns the entry itself.
+//
+// Otherwise it returns a copy with the corrected due date. If the timer was still running on that date, the copy names
+// whoever had the case then, and has the sequence number that it would have got then. The copy is not in the journal,
+// so cite the original entry as evidence.
 func (h *History) Expiry(e *Entry) *Entry {
 	due := h.recalculatedDue(e.Deadline.Timer, e.Deadline.Run, e.Deadline.Due)
 	if due.Equal(e.Deadline.Due) {
@@ -96,17 +112,16 @@ func (h *History) Expiry(e *Entry) *Entry {
 	}
 
 	recalculated := *e
-	recalculated.Entry = new(*e.Entry) // the journal's own entry must not change
+	recalculated.Entry = new(*e.Entry) // copy, because the history's entry must not change
 	recalculated.Deadline.Due = due
-	// A limit expires one tick after its due date. An expiry that fell due before the case's previous entry was dated
-	// with that entry instead, which may be later still. The old effective time is cleared, or EffectiveAt would
-	// prefer it.
+	// A timer expires one tick after its due date. Keep e.At if it is later, because an expiry is never dated before
+	// the previous entry. Clear Effective, because otherwise EffectiveAt would return the old time.
 	recalculated.At = calendar.Later(e.At, due.Add(calendar.Tick))
 	recalculated.Effective = time.Time{}
 
-	// If the run had stopped before the new due date, the holder of that time does not answer for it, and the entry
-	// keeps its own holder. Otherwise Seq moves too, so that a caller who searches the earlier entries, such as for an
-	// apology, finds those between the old due date and the new one. atDue is nil only if e lies beyond this history.
+	// If the timer was still running on the new due date, blame the assignee of that time. Update Seq too, so that
+	// callers who search the preceding entries also see those between the two due dates. atDue is nil only if e is not
+	// part of this history.
 	if atDue, nextSeq := h.caseAt(due, e.Seq); atDue != nil && isRunning(atDue, &e.Deadline) {
 		recalculated.Seq = nextSeq
 		recalculated.Before = atDue
@@ -115,8 +130,8 @@ func (h *History) Expiry(e *Entry) *Entry {
 	return &recalculated
 }
 
-// caseAt returns the case as it stood at an instant, and the sequence number of the entry that came next. It looks only
-// at the entries after afterSeq, and returns nil if the history does not reach that entry.
+// caseAt returns the state of the case at the given time, and the sequence number that the next entry has or would get.
+// It searches only the entries after afterSeq. It returns nil if the history has fewer than afterSeq entries.
 func (h *History) caseAt(at time.Time, afterSeq int64) (c *casefile.Case, nextSeq int64) {
 	lastSeq := int64(len(h.Entries))
 	if afterSeq > lastSeq {
@@ -131,19 +146,21 @@ func (h *History) caseAt(at time.Time, afterSeq int64) (c *casefile.Case, nextSe
 	return h.Case, lastSeq + 1
 }
 
-// isRunning reports whether the run of a deadline is active in a case.
+// isRunning reports whether the timer that d refers to is still active in case c, and has not been restarted since.
 func isRunning(c *casefile.Case, d *journal.DeadlineEvent) bool {
 	t := c.Timer(d.Timer)
 	return t != nil && t.Active && t.Run == d.Run
 }
 
-// AppliesInHindsight reports whether an entry corrects the past in a way that counts in the periods before it: it is a
-// ruling, or of a kind that a corrected calendar causes.
+// AppliesInHindsight reports whether e can change the assessment of an earlier period, so that a report on that period
+// must take e into account. That is so for a unit head's decision to excuse or reassign a delay, and for the kinds of
+// entry that a calendar correction causes.
 func AppliesInHindsight(e *journal.Entry) bool {
 	return e.Kind == journal.Ruled || e.Kind == journal.Recomputed || e.Kind == journal.Retracted
 }
 
-// HindsightAfter returns those entries of a journal after an instant that apply in hindsight.
+// HindsightAfter selects the entries that were written after the given time, but can change the assessment of the
+// period before it. A correction of the calendar is an example. Pass the result to [History.CorrectInHindsight].
 func HindsightAfter(entries []journal.Entry, until time.Time) (later []*journal.Entry) {
 	for i := range entries {
 		if e := &entries[i]; e.At.After(until) && AppliesInHindsight(e) {
@@ -153,11 +170,15 @@ func HindsightAfter(entries []journal.Entry, until time.Time) (later []*journal.
 	return later
 }
 
-// CorrectInHindsight applies the calendar corrections and the rulings that reached the case or its relatives after
-// Until, without adding their entries. later are those of the case, in order; see [AppliesInHindsight]. First due dates
-// stay as they were. Nothing can be appended afterwards.
+// CorrectInHindsight updates the history of a past period with corrections that were made after h.Until. For example,
+// if an office closure in March is entered in April, a report on March should not count the closed days as delay. The
+// corrections are changes to the calendar, and unit heads' decisions to excuse or reassign a delay. The histories in
+// h.Relatives are updated too.
+//
+// The later parameter holds the case's later entries, as returned by [HindsightAfter]. They are not added to h.Entries,
+// and the due dates that the applicant was first given do not change. Do not append to h afterwards.
 func (h *History) CorrectInHindsight(later []*journal.Entry) {
-	// A relative has no history to correct if Link was not called, or if it is unreadable or had not been opened yet.
+	// History is nil if Link was not called, or if the related case is unreadable or had not been opened yet.
 	for _, ref := range h.Case.Sources() {
 		if relative := h.Relatives[ref.Case]; relative.History != nil {
 			relative.CorrectInHindsight(HindsightAfter(relative.journal.Entries, h.Until))
@@ -172,10 +193,11 @@ func (h *History) CorrectInHindsight(later []*journal.Entry) {
 		h.noteRecomputed(e)
 		h.noteRuling(e)
 
-		// If the run had stopped by Until, a Lifted entry that comes with a recount refutes its overdue record. A run
-		// that was still going on is judged by its new due date below. A Lifted entry without a recount may have another
-		// cause than the calendar, such as a move that was entered late. lifted is 0 for the other kinds of entry. The
-		// lifted record may also be later than Until, and then the history lacks it.
+		// A calendar correction can retract the entry that recorded a timer as overdue. Mark that entry as refuted if
+		// the timer had stopped by Until; running timers are handled after this loop. Ignore retractions with other
+		// causes, such as a transition that was entered late.
+		//
+		// Retracts is 0 if e is not a retraction. It may also refer to an entry after Until, which the history lacks.
 		retracted := e.Deadline.Retracts
 		isInHistory := 0 < retracted && retracted <= int64(len(h.Entries))
 		isFinished := !isRunning(h.Case, &e.Deadline)
@@ -184,7 +206,7 @@ func (h *History) CorrectInHindsight(later []*journal.Entry) {
 		}
 	}
 
-	// An expiry is refuted if its recounted due date had not passed by Until.
+	// Refute an expiry if its corrected due date had not passed by Until.
 	for i := range h.Entries {
 		if e := &h.Entries[i]; e.Kind == journal.Expired && h.Expiry(e).At.After(h.Until) {
 			e.Refuted = true
@@ -197,8 +219,9 @@ func (h *History) CorrectInHindsight(later []*journal.Entry) {
 	}
 }
 
-// noteRecomputed adds to Recounts the timers that were running and expired at Until, and to which a later entry gives
-// more time.
+// noteRecomputed helps [History.CorrectInHindsight] to apply a calendar correction that was made after h.Until. A timer
+// that was running and overdue at h.Until may get a later due date from that correction. For each such timer in the
+// given entry, noteRecomputed appends the new due date to h.Recalculations.
 func (h *History) noteRecomputed(e *journal.Entry) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
@@ -215,7 +238,8 @@ func (h *History) noteRecomputed(e *journal.Entry) {
 	}
 }
 
-// correctTimer gives a timer of Case and its past limits the due dates of their last recounts.
+// correctTimer applies the calendar corrections in h.Recalculations to t, which is one of the timers of h.Case. It
+// updates t.Due, t.Expired and the due dates of the earlier time limits in t.Past.
 func (h *History) correctTimer(t *sla.Timer) {
 	end := h.Until
 	if !t.Active {

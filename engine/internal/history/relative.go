@@ -9,38 +9,43 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Relative is another case on which the time of a case depends: one of its requests, or the voided case that it
-// replaces.
+// Relative is another case that helps to explain where a case's time went. There are two kinds. A child case asks
+// another office for work. A voided case was cancelled as a mistake, and passes its time on to the case that replaces
+// it.
 type Relative struct {
-	// History is nil if the case cannot be read, or had not been opened yet.
+	// History is nil if the related case cannot be read, or had not been opened yet.
 	*History
 	Number string
-	// IsElsewhere reports that the case belongs to another district, and that the store does not have it, or did not
-	// have it yet at the end of the history.
+	// IsElsewhere is true if the related case belongs to another district and is missing from this database. A case
+	// that was opened after the end of the history counts as missing.
 	IsElsewhere bool
 
-	journal Journal // all of it, also the entries after the end of History
+	journal Journal // the whole journal, including entries after the end of History
 }
 
-// Journal is what a [Loader] has found of a case.
+// Journal is the result of a [Loader] for one case: the data needed to build that case's history.
 type Journal struct {
-	// Entries are nil if the case cannot be read. The other three fields are the arguments of [Of].
+	// Entries is nil if the case cannot be read. Entries and the next three fields are the arguments for [Of].
 	Entries   []journal.Entry
 	ConfigLog ConfigLog
 	Machine   *procedure.Machine
 	Former    []*procedure.Machine
 
 	Number string
-	// IsAbsent reports that the store does not have the case, as opposed to being unable to read it.
+	// IsAbsent is true if the case is not in the store. It is false if the case exists but cannot be read.
 	IsAbsent bool
 }
 
-// Loader returns the journals of some distinct cases, in their order.
+// A Loader reads the journals of the given cases for [Link], and returns one [Journal] per case in the same order. The
+// list of cases has no duplicates.
 type Loader func(cases []journal.CaseRef) ([]Journal, error)
 
-// Link sets the Relatives of some histories, then those of these relatives, and so on. It calls load once for each
-// level, and not at all if there are no relatives. A relative's history ends when that of its case does. Errors come
-// only from load: a relative whose history cannot be built is left without one, so that it hides no other case.
+// Link loads the related cases of each history, and stores their histories in [History.Relatives]. The related cases
+// are the case's child cases, and any voided (cancelled) case that it replaces. No other case may affect its due dates
+// or its assessment. Each related history ends at the same time as the history that refers to it.
+//
+// Link then links the related cases in turn, and calls load once for each level of depth. It returns only errors from
+// load. If a related history cannot be built, it is left nil, so that one damaged case does not hide the others.
 func Link(load Loader, histories ...*History) error {
 	for level := histories; len(level) > 0; {
 		journals, err := loadRelatives(load, level)
@@ -57,8 +62,8 @@ func Link(load Loader, histories ...*History) error {
 	return nil
 }
 
-// LoadLinked is a [Loader] of the journals that [Link] has loaded for a history. It serves to link a history of the
-// same case that ends earlier, without reading the store again. It never fails.
+// LoadLinked is a [Loader] that returns the journals that [Link] has already loaded for h. Use it to link another
+// history of the same case, such as one that ends earlier, without reading the store again. It never returns an error.
 func (h *History) LoadLinked(cases []journal.CaseRef) ([]Journal, error) {
 	linked := map[string]Journal{}
 	h.addLinkedTo(linked)
@@ -70,7 +75,8 @@ func (h *History) LoadLinked(cases []journal.CaseRef) ([]Journal, error) {
 	return journals, nil
 }
 
-// addLinkedTo adds the journals of the relatives at all levels, by id.
+// addLinkedTo collects the journals of all cases that are related to h, such as its child cases and their children. It
+// adds them to the given map, keyed by case ID.
 func (h *History) addLinkedTo(linked map[string]Journal) {
 	for _, ref := range h.Case.Sources() {
 		relative := h.Relatives[ref.Case]
@@ -81,13 +87,15 @@ func (h *History) addLinkedTo(linked map[string]Journal) {
 	}
 }
 
-// loadRelatives returns the journals of the relatives of some histories.
+// loadRelatives reads the journals of the cases that the histories directly depend on, such as their child cases. It
+// calls load at most once.
 func loadRelatives(load Loader, histories []*History) (map[journal.CaseRef]Journal, error) {
 	journals := map[journal.CaseRef]Journal{}
 	var wanted []journal.CaseRef
 	for _, h := range histories {
 		for _, ref := range h.Case.Sources() {
-			if _, isWanted := journals[ref]; !isWanted { // a Loader takes distinct cases, but histories may share one
+			// Histories may share a relative, and a Loader expects no duplicates.
+			if _, isWanted := journals[ref]; !isWanted {
 				journals[ref] = Journal{}
 				wanted = append(wanted, ref)
 			}
@@ -107,18 +115,21 @@ func loadRelatives(load Loader, histories []*History) (map[journal.CaseRef]Journ
 	return journals, nil
 }
 
-// link sets Relatives from their journals, and returns the histories that it has built.
+// link sets h.Relatives from journals that have already been loaded. The relatives are the case's child cases, and any
+// cancelled case that it replaces. link returns the histories that it built for them, so that [Link] can link those in
+// turn.
 func (h *History) link(journals map[journal.CaseRef]Journal) (built []*History) {
-	// The history may have been linked before, as when a page has failed and its cases are then tried one by one.
+	// Clear any earlier links. A caller may link the same history again, as when a batch fails and its cases are
+	// retried one by one.
 	h.Relatives = nil
 	for _, ref := range h.Case.Sources() {
 		journal := journals[ref]
-		// A relative that was opened after Until did not exist then, so it counts like one that the store lacks. The
-		// journal has no entries if the case is absent or cannot be read.
+		// Treat a case that was opened after Until as missing, because it did not exist then. Entries is empty if the
+		// case is absent or unreadable.
 		isOpenedLater := len(journal.Entries) > 0 && journal.Entries[0].At.After(h.Until)
 		isMissing := journal.IsAbsent || isOpenedLater
-		// A missing request to another district is normal, and its wait counts as one for an outside body. One that is
-		// missing in the case's own district makes the account incomplete instead, if the case has waited for it.
+		// A child case in another district may be missing for a good reason, and the wait for it counts as a wait for
+		// an outside agency. A missing child in the same district has no such excuse, and leaves that wait unexplained.
 		isElsewhere := isMissing && ref.District != h.Case.District
 		relative := Relative{Number: journal.Number, IsElsewhere: isElsewhere, journal: journal}
 
@@ -138,9 +149,10 @@ func (h *History) link(journals map[journal.CaseRef]Journal) (built []*History) 
 	return built
 }
 
-// historyUntil returns the history of the journal, or nil if it cannot be built.
+// historyUntil builds the history of j up to the given time. It returns nil if the journal is invalid or refers to an
+// unknown calendar.
 func (j *Journal) historyUntil(until time.Time) *History {
-	// The register was read before the journal, and so may lack the calendar of a recent entry.
+	// The configuration log was read before the journal, so it may lack the calendar of a recent entry.
 	lacksCalendar := func(e journal.Entry) bool { return !e.At.After(until) && j.ConfigLog.Calendar(e.Calendar) == nil }
 	if slices.ContainsFunc(j.Entries, lacksCalendar) {
 		return nil
@@ -153,8 +165,9 @@ func (j *Journal) historyUntil(until time.Time) *History {
 	return h
 }
 
-// mayRestOn reports whether a journal had begun by the end of the history, and is not that of a case through which the
-// history was reached. Only forged journals can form such a cycle, but an audit reads those too.
+// mayRestOn reports whether another case can be linked to h as a relative, such as a child case. It takes that case's
+// journal entries. The case must have been opened by h.Until, and linking it must not create a cycle. Only forged
+// journals can form a cycle, but an audit has to read those too.
 func (h *History) mayRestOn(entries []journal.Entry) bool {
 	if len(entries) == 0 || entries[0].Opening == nil || entries[0].At.After(h.Until) {
 		return false
@@ -164,7 +177,8 @@ func (h *History) mayRestOn(entries []journal.Entry) bool {
 	return id != h.Case.ID && !slices.Contains(h.ancestors, id)
 }
 
-// noteRuling updates Rulings for an entry.
+// noteRuling updates h.Rulings if e records or revokes a ruling, which is a unit head's decision to excuse a period of
+// delay or charge it to a unit.
 func (h *History) noteRuling(e *journal.Entry) {
 	switch {
 	case e.Ruling == nil:
@@ -175,8 +189,11 @@ func (h *History) noteRuling(e *journal.Entry) {
 	}
 }
 
-// WithRuling returns a copy of the history whose Rulings are as after a ruling or a revocation at Until. The copy shares
-// all else with the history, so nothing may be appended to it.
+// WithRuling returns a copy of the history as it would be if the given ruling were made at h.Until. A ruling is a unit
+// head's decision to excuse a period of delay or charge it to a unit, or to revoke an earlier ruling. Use the copy to
+// preview the effect.
+//
+// The copy shares everything except Rulings with h, so do not append to it.
 func (h *History) WithRuling(ruling *journal.Ruling) *History {
 	after := *h
 	after.Rulings = slices.Clone(h.Rulings)
@@ -184,17 +201,19 @@ func (h *History) WithRuling(ruling *journal.Ruling) *History {
 	return &after
 }
 
-// After returns the case just after one of its entries, and the version that it was pinned to.
+// After returns the case's version of the procedure and the state of the case just after entry e. Unless e is the last
+// entry, the state is a partial copy, as described for [Entry.Before].
 func (h *History) After(e *Entry) (*procedure.Machine, *casefile.Case) {
 	if int(e.Seq) == len(h.Entries) {
 		return h.Machine, h.Case
 	}
 
-	next := &h.Entries[e.Seq] // sequence numbers count from 1
+	next := &h.Entries[e.Seq] // the next entry, because sequence numbers start at 1
 	return next.Machine, next.Before
 }
 
-// Refusal returns the last entry that issued a refusal, or nil. A reissue withdraws those before it.
+// Refusal returns the last entry in which the office issued a refusal of the application, or nil if there is none. It
+// ignores a refusal that was later withdrawn as incorrect.
 func (h *History) Refusal() *Entry {
 	entries := sinceLastReissue(h.Entries)
 	for i := range slices.Backward(entries) {
@@ -205,8 +224,8 @@ func (h *History) Refusal() *Entry {
 	return nil
 }
 
-// DistrictAt returns the district whose units handled the case at a given time: the district whose log has the case,
-// or the one that continues it.
+// DistrictAt returns the ID of the district that was responsible for the case at the given time. That is the district
+// in which the case was opened, unless that district had been merged into another by then.
 func (h *History) DistrictAt(at time.Time) string {
 	if successor := h.ConfigLog.Organisation().At(at).ContinuedBy(); successor != "" {
 		return successor
@@ -214,8 +233,9 @@ func (h *History) DistrictAt(at time.Time) string {
 	return h.Case.District
 }
 
-// UnitOfOfficer returns the unit in which an officer served at a time, or "". For an officer with several units it is
-// preferred, if that is one of them, and otherwise the first.
+// UnitOfOfficer returns the ID of the unit in which an officer worked at the given time, or "" if there is none. If the
+// officer belonged to several units, it returns the unit named by the preferred parameter if that is among them, and
+// otherwise the first.
 func (h *History) UnitOfOfficer(officer string, at time.Time, preferred string) (unit string) {
 	if officer == "" || h.ConfigLog.Organisation() == nil {
 		return ""
