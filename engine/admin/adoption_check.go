@@ -13,7 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// checkStandard adds to x.problems what refuses the draft of a standard.
+// checkStandard checks the changes that [Client.Adopt] has drafted for one province or independent district. It adds
+// any reasons for refusing them to x.problems, and any warnings to the response. A nil error therefore does not mean
+// that the changes are acceptable.
 func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 	if x.req.Calendar != nil {
 		return x.checkCalendar(ctx, std)
@@ -43,8 +45,11 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 	return nil
 }
 
-// checkHidden refuses a single version once higher ones are known to hide it in every standard. Its author means to go
-// back to it, which the adoption would not do.
+// checkHidden refuses a request to put one procedure version in force, if a higher version would override it in every
+// district. The caller probably wants to roll back, which requires withdrawing the higher version instead.
+//
+// It is called once for each affected province or independent district, and stores its finding in std.hidesSubject. It
+// refuses the request only when that field is true for all of them.
 func (x *adopter) checkHidden(std *standard, check *districts.DraftCheck) {
 	if x.req.Withdraw || x.isList() {
 		return
@@ -54,14 +59,16 @@ func (x *adopter) checkHidden(std *standard, check *districts.DraftCheck) {
 	std.hidesSubject = !slices.ContainsFunc(check.Districts, func(district *configlog.State) bool {
 		return only.concerns(district) && check.Runs(district, only.Procedure, only.Version)
 	})
-	isAnswered := slices.ContainsFunc(check.Districts, only.concerns) // its only department may be down
+	// Refuse only if at least one affected district could be read. A department that is unreachable might run the
+	// version.
+	isAnswered := slices.ContainsFunc(check.Districts, only.concerns)
 	if isAnswered && !slices.ContainsFunc(x.standards, func(other *standard) bool { return !other.hidesSubject }) {
 		x.refuse("no district would run version %d, because a higher version is adopted; to go back, withdraw that version",
 			only.Version)
 	}
 }
 
-// refuse adds a reason for a refusal, once.
+// refuse records a reason for refusing the adoption, in both x.problems and the response. Duplicates are ignored.
 func (x *adopter) refuse(msg i18n.Msg, args ...any) {
 	why := i18n.T(msg, args...)
 	if !slices.Contains(x.doc.Problems, why.In(x.Lang)) {
@@ -70,7 +77,13 @@ func (x *adopter) refuse(msg i18n.Msg, args ...any) {
 	}
 }
 
-// listUnbound refuses the roles of a procedure that a district must bind, and lists the offices that nobody binds.
+// listUnbound checks a district that is about to get a procedure version; the arrival parameter gives the district and
+// the version. It finds the procedure's roles that the district has not assigned to any unit. If the procedure cannot
+// run without such a role, listUnbound refuses the request. It also lists the role in the response, with a suggested
+// unit.
+//
+// A role that stands for an outside office may stay without a unit, and causes no refusal. It is listed only if none of
+// the checked districts has assigned it. The all parameter lists those districts.
 func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State) {
 	org := arrival.District.Timeline.Latest()
 	machine := arrival.Machine
@@ -83,7 +96,8 @@ func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State)
 		}
 
 		name, why := arrival.Unbound(role.Name)
-		if org.Membership() != nil && org.IsDepartment() { // its bindings are in its own file
+		// A department of a province assigns roles in its own district file, so do not list the role or suggest a unit.
+		if org.Membership() != nil && org.IsDepartment() {
 			if isRequired {
 				x.refuse("%v", why)
 			}
@@ -105,13 +119,17 @@ func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State)
 
 		listed := &x.doc.Unbound[i]
 		listed.IsOffice = listed.IsOffice && !isRequired
-		if title := role.Title.In(x.Lang); len(title) > len(listed.Title) { // a short one may not name the body
+		// Several roles of one office, such as "head@tax" and "officer@tax", share one item in the list. Prefer the
+		// longer title, which is more likely to name the office.
+		if title := role.Title.In(x.Lang); len(title) > len(listed.Title) {
 			listed.Title = title
 		}
 	}
 }
 
-// withFile adds the file of a procedure to the request for a binding, because the role may just be mistyped there.
+// withFile appends the name of the procedure's file to a message about a role that has no unit. This helps if the role
+// is simply misspelt in that file. The message is returned unchanged if the request has no named file for the
+// procedure.
 func (x *adopter) withFile(why i18n.Text, procedure string) i18n.Text {
 	for _, file := range x.req.Files {
 		if file.Name != "" && source.ReadHeading(file.Text).Name == procedure {
@@ -121,7 +139,10 @@ func (x *adopter) withFile(why i18n.Text, procedure string) i18n.Text {
 	return why
 }
 
-// likelyUnit returns the id of the unit with the shortest title that has all the words of a name, or "".
+// likelyUnit guesses which unit should be given a role, so that the response can suggest it. It splits the role's name
+// at underscores, and looks for units whose Vietnamese title contains every word, ignoring case and diacritics. For
+// example, "kinh_te" matches "Phòng Kinh tế". It returns the ID of the match with the shortest title, or "" if no unit
+// matches.
 func likelyUnit(org *organisation.View, name string) string {
 	words := strings.Split(name, "_")
 	var likely organisation.Unit
@@ -135,7 +156,11 @@ func likelyUnit(org *organisation.View, name string) string {
 	return likely.ID
 }
 
-// checkCalendar refuses a calendar that a district could not take.
+// checkCalendar checks a request to put a working calendar in force in one province or independent district. It returns
+// ErrInvalid if the calendar does not cover the date on which it would take effect.
+//
+// Other reasons for refusal are added to x.problems. For example, the calendar may have another time zone. Or its
+// contents may have changed while its edition (its version label) is the same as that of the calendar in force.
 func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	if x.req.Withdraw {
 		return nil
@@ -158,7 +183,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 
 	for _, district := range std.followers {
 		records, err := districts.Difference(std.after, district, start)
-		if err != nil { // its own hours or days off do not fit
+		if err != nil { // the district's own hours or days off do not fit the new calendar
 			x.refuse("%v: %v", district.Title, i18n.ErrorText(err))
 		}
 
@@ -170,7 +195,11 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	return nil
 }
 
-// checkRange refuses a calendar that takes days away from a district with cases, or that a shorter one is to replace.
+// checkRange refuses to adopt a calendar if that would shrink the range of dates that a district's calendar covers.
+// Time limits cannot be counted outside that range, so cases would lose their due dates. The range may shrink only if
+// the district has no cases and the change takes effect now.
+//
+// It also refuses the calendar if a shorter calendar is already scheduled to replace it.
 func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 	adopted := std.changes[0]
 	next := x.req.Calendar.Data()
@@ -195,7 +224,7 @@ func (x *adopter) checkRange(ctx context.Context, std *standard) error {
 		if err != nil {
 			return err
 		}
-		if hasCases || adopted.at.After(std.Now) { // it may have cases by then
+		if hasCases || adopted.at.After(std.Now) { // a scheduled change may find cases when its date comes
 			x.refuse("%v", districts.RangeText(current, district.Zone()))
 			return nil
 		}

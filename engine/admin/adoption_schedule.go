@@ -7,9 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 )
 
-// inheritRepeal gives next the end that is scheduled for its procedure. For example, if a procedure is withdrawn from
-// 1 July, a version that corrects its fee in June ends on 1 July too. If the districts of next do not all have the same
-// repeal, next gets no end, and checkOverrides refuses it.
+// inheritRepeal keeps a newly adopted version from outliving a scheduled withdrawal of its procedure. For example,
+// suppose that a procedure is to be withdrawn on 1 July, and a version that corrects its fee is adopted in June. Then
+// inheritRepeal sets next.Until to 1 July, so that the new version ends on that date too.
+//
+// It does nothing if the request is meant to cancel the withdrawal. It also does nothing if the affected districts have
+// different withdrawal dates; checkOverrides then refuses the request.
 func (x *adopter) inheritRepeal(std *standard, subj *subject, next *configlog.Adoption) {
 	var shared configlog.Adoption
 	for i, adoptions := range std.adoptionsByDistrict(subj.Procedure, *next) {
@@ -29,8 +32,12 @@ func (x *adopter) inheritRepeal(std *standard, subj *subject, next *configlog.Ad
 	x.note("%v", districts.InheritedRepealText(subj.published, next.Until, std.StandardOwner.Zone()))
 }
 
-// adoptionsByDistrict returns, for each district that next covers, the adoptions of a procedure that cover that
-// district. If next is for all wards, it returns one list, without the pilots.
+// adoptionsByDistrict returns the existing adoptions of a procedure that a new adoption could conflict with. An
+// adoption is a record that puts a version in force, and the next parameter is the new one.
+//
+// If the new adoption names districts, the result has one list for each of them. Otherwise it applies generally, for
+// example to all the wards of a province. The result is then a single list, which omits pilots (adoptions that name
+// districts).
 func (std *standard) adoptionsByDistrict(procedure string, next configlog.Adoption) (lists [][]configlog.Adoption) {
 	if next.Districts == nil {
 		isPilot := func(a configlog.Adoption) bool { return a.Districts != nil }
@@ -46,18 +53,26 @@ func (std *standard) adoptionsByDistrict(procedure string, next configlog.Adopti
 	return lists
 }
 
-// cancels reports whether adopting a version is meant to cancel the scheduled end of the adoption ending. That is so
-// if this very version was withdrawn, or if the request names the running version. A file or a decision does not count
-// as naming it, because those are often adopted twice.
+// cancels reports whether a request to put a procedure version in force is meant to cancel a scheduled withdrawal. The
+// ending parameter is the record of the version that is due to be withdrawn. The isRunning parameter says whether the
+// requested version is already in use.
+//
+// The result is true in two situations:
+//
+//   - The requested version itself was withdrawn as faulty, and is now being requested again.
+//   - The request names the running version explicitly. Selecting it through a file or a legal decision does not count,
+//     because such requests are often simply repeated.
 func (x *adopter) cancels(ending configlog.Adoption, version int, isRunning bool) bool {
 	isNamed := len(x.req.Files) == 0 && x.req.Decision == ""
 	return (ending.IsFaulty && ending.Version == version) || (isNamed && isRunning)
 }
 
-// checkOverrides refuses an adoption that would keep a scheduled version or repeal from taking effect, unless it is
-// meant to cancel the repeal. Any other change to a schedule gets a note.
+// checkOverrides handles conflicts between the procedure version that is being put in force and changes that are
+// scheduled for later dates. It refuses the request if a scheduled upgrade would no longer take effect. It does the
+// same for a scheduled withdrawal, unless the request is meant to cancel that withdrawal. Any other conflict only adds
+// a note to the response.
 func (x *adopter) checkOverrides(std *standard, overrides []districts.Override) {
-	if x.req.Withdraw { // a withdrawal overrides a schedule only by moving the date of an earlier withdrawal
+	if x.req.Withdraw { // a withdrawal can only move the date of an earlier withdrawal, which is allowed
 		return
 	}
 

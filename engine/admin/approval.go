@@ -20,20 +20,26 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Approval describes the approval of a database that was restored or moved, or has lost work.
+// Approval describes the approval that a database needs after it was restored or relocated, or has lost work. Each such
+// event begins a new epoch (generation) of the database. Until an administrator approves the epoch, no messages are
+// sent and no tokens are accepted.
 type Approval struct {
-	Epochs   []view.Epoch `json:"epochs"`   // the epochs that await approval, or that were just approved; empty if there are none
-	Messages int          `json:"messages"` // how many applicants are sent a message after the approval: the status of an open case, or a notification that was waiting
-	Base     string       `json:"base"`     // identifies the epochs; send it with the approval, so that a later epoch is not approved by accident
-	IsDone   bool         `json:"done"`     // whether this request has recorded the approval
+	Epochs []view.Epoch `json:"epochs"` // the epochs that await approval, or that were just approved; empty if there are none
+	// Messages is the number of messages that applicants get after the approval. It includes status updates for open
+	// cases, and notifications that were waiting.
+	Messages int `json:"messages"`
+	// Base identifies the listed epochs. Send it with the approval, so that a later epoch is not approved by accident.
+	Base   string `json:"base"`
+	IsDone bool   `json:"done"` // whether this request recorded the approval
 }
 
-// Effects says what the approval does, in full sentences.
+// Effects returns a text for display that explains what will happen once the restored database is approved.
 func (a Approval) Effects() i18n.Text {
 	return i18n.T("After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.", a.Messages)
 }
 
-// Precautions says what to do before the approval, in one sentence each.
+// Precautions returns a checklist for display, which tells an administrator what to do before approving a restored
+// database.
 func (Approval) Precautions() []i18n.Text {
 	return []i18n.Text{
 		i18n.T("Approve only the one database that is in use, never a copy for testing."),
@@ -47,12 +53,15 @@ func (Approval) Precautions() []i18n.Text {
 	}
 }
 
-// Approval says what [Client.Approve] would approve, and how many messages that would cause. It changes nothing. The
-// response has no epochs if nothing awaits approval.
+// Approval reports whether a restored or relocated database awaits approval by [Client.Approve]. It changes nothing.
+// The result's Epochs field is empty if no approval is needed. If the engine sends notifications (see package
+// notification), the result also counts the messages that will be sent after the approval.
 //
-// It covers the lineage of the client's district or, if the client names none, all lineages in which the caller has
-// [auth.OpEpochApprove]. Messages are counted only by an engine that has the plugin of package notification.
-// Districts that do not answer are left out; the operator then also gets an [errs.ErrUnavailable] that names them.
+// It covers the client's district, including any districts that were merged into it. If the client has no district, it
+// covers every district in which the caller has [auth.OpEpochApprove].
+//
+// Unreachable districts are omitted. If the caller is the server's operator, Approval also returns an
+// [errs.ErrUnavailable] that names them.
 func (c Client) Approval(ctx context.Context) (Approval, error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -62,17 +71,23 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 	return doc, cmp.Or(err, call.unlessOperatorMisses())
 }
 
-// Approve confirms that a database which was restored or moved, or has lost work, is the one in use. Until then its
-// districts send nothing, call no handler or worker, and accept no token; see package backup. Each register records
-// who approved. Approve revives the tokens and webhooks of the backup, and notifies applicants of the restored
-// status. So first repeat the work that was lost; see [Approval.Precautions].
+// Approve confirms that this database is the one in use. Approval is needed after the database was restored or
+// relocated, or has lost work. Until then its districts send nothing, call no handler or worker, and accept no token;
+// see package backup.
 //
-// It covers the same districts as [Client.Approval], and does nothing if none awaits approval. base is the Base of
-// that response, or "" to approve whatever waits now. The error is [errs.ErrConflict] if something else waits by
-// now. After an error some districts may be approved; call Approve again for the rest. The error that names
-// districts which did not answer comes with the response for the others.
+// Approval makes the backup's tokens and webhooks work again, and notifies applicants of the restored status of their
+// cases. So redo the lost work first; see [Approval.Precautions]. Each district's configuration log records who
+// approved.
+//
+// First call [Client.Approval] to see which districts await approval, and pass the Base field of its result to Approve.
+// If what awaits approval has changed between the two calls, Approve returns [errs.ErrConflict]. An empty base skips
+// this check. Approve does nothing if no district awaits approval.
+//
+// After an error, some districts may already be approved; call Approve again for the rest. If the error only reports
+// unreachable districts, the result describes the other districts.
 func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
-	// checkCtx has a cache of registers, which may miss another engine's new record. The writes use ctx.
+	// Use checkCtx only for reading. It caches configuration logs, so it could miss a record that another engine has
+	// just written.
 	checkCtx, call, err := c.begin(ctx, core.Change)
 	if err != nil {
 		return Approval{}, err
@@ -81,12 +96,13 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	if err != nil {
 		return Approval{}, err
 	}
-	// If nothing waits, there is nothing to approve by accident, so a repeated call succeeds with its old base.
+	// Accept a stale base if nothing awaits approval, so that a repeated call succeeds.
 	if len(waiting) > 0 && base != "" && base != doc.Base {
 		return Approval{}, errApprovalIsStale()
 	}
 
-	// A failure ends the call after its batch. What was approved stays so, and the next call finds the rest waiting.
+	// Stop after the first batch that has a failure. The districts approved so far stay approved, and the next call
+	// handles the rest.
 	for batch := range slices.Chunk(waiting, approvalsAtOnce) {
 		var appends sync.WaitGroup
 		failures := make([]error, len(batch))
@@ -105,7 +121,7 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 		}
 	}
 
-	// The response was made before the approval, and must show the epochs as they are after it.
+	// The response was built before the approval, so update it.
 	for i := range doc.Epochs {
 		doc.Epochs[i].AwaitsApproval = false
 	}
@@ -113,7 +129,9 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 	return doc, call.unlessOperatorMisses()
 }
 
-// unlessOperatorMisses fails if the operator has asked about all districts, and some have not answered.
+// unlessOperatorMisses tells the server's operator that a call has skipped some districts because they were
+// unreachable. It returns an ErrUnavailable that names those districts. It returns nil if all districts responded, or
+// if the caller is not the operator.
 func (c *call) unlessOperatorMisses() error {
 	var names []string
 	for _, m := range c.MissingDistricts() {
@@ -126,11 +144,13 @@ func (c *call) unlessOperatorMisses() error {
 	return errmap.MissingError(names)
 }
 
-// approvalsAtOnce is how many registers are written at a time. On a server each write waits for the other nodes.
+// approvalsAtOnce is the number of districts that [Client.Approve] writes to concurrently. Each write can be slow,
+// because it waits for the other server nodes.
 const approvalsAtOnce = 8
 
-// approval returns the response of [Client.Approval], and the registers of the districts that wait. An error comes
-// with the epochs that were found before it, which already show that the database awaits approval.
+// approval finds the districts that await approval after a database restore or relocation. It returns the response for
+// [Client.Approval], and the configuration of each waiting district. After an error, doc still lists what was found so
+// far, which is enough to show that approval is needed.
 func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog.State, err error) {
 	doc.Epochs = []view.Epoch{}
 	districts, err := c.Rights.DistrictsFor(ctx, auth.OpEpochApprove)
@@ -138,7 +158,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog
 		return doc, nil, err
 	}
 
-	// The predecessors of a merged district have their own registers, which may await approval too.
+	// Districts that were merged into these have their own configuration logs, which may await approval too.
 	metadata, err := c.metadataOf(ctx, districts)
 	var continued []string
 	for _, meta := range metadata {
@@ -151,7 +171,8 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog
 
 	base := sha256.New()
 	for _, meta := range append(metadata, predecessors...) {
-		// Only the register of a district that waits is read, because those of a whole country would take long.
+		// Read the configuration log only if the district awaits approval, because reading a whole country's logs would
+		// be slow.
 		if meta.UnapprovedSince.IsZero() {
 			continue
 		}
@@ -168,8 +189,8 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog
 		doc.Epochs = append(doc.Epochs, unapproved...)
 		doc.Messages += messages
 		waiting = append(waiting, state)
-		// LastSignOut is the epoch that awaits approval. It passes over a later promotion of a standby after which
-		// nothing was seen to be missing, so such a promotion does not make the caller's base stale.
+		// Hash the ID of the restore or relocation that awaits approval. LastSignOut ignores any later failover that
+		// lost no work, so such a failover does not change doc.Base and cause a conflict.
 		io.WriteString(base, state.LastSignOut().ID)
 	}
 
@@ -177,7 +198,7 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog
 	return doc, waiting, nil
 }
 
-// metadataOf returns the metadata of the named districts.
+// metadataOf returns a summary of each named district's configuration. It returns nil if districts is empty.
 func (c *call) metadataOf(ctx context.Context, districts []string) ([]*configlog.Metadata, error) {
 	if len(districts) == 0 {
 		return nil, nil
@@ -190,7 +211,11 @@ func (c *call) metadataOf(ctx context.Context, districts []string) ([]*configlog
 	return c.Districts.ListMetadata(ctx, logs)
 }
 
-// recordApproval approves a district, unless it has begun another epoch since its register was seen.
+// recordApproval records in a district's configuration log that the restored database is approved. The by parameter is
+// the author of the approval. Nothing is written if the district is already approved.
+//
+// The seen parameter is the district's configuration as it was read before the approval. If the database has been
+// restored or relocated again since then, recordApproval returns ErrConflict.
 func (c *call) recordApproval(ctx context.Context, seen *configlog.State, by string) error {
 	epoch := seen.LastSignOut().ID
 	defer c.Hooks.Wake(seen.District)

@@ -8,16 +8,17 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 )
 
-// MarkAttachments ensures that all engines on a store keep their attachments in the same place. The first engine to
-// call it leaves a mark among its attachments, and records the mark in the store. From then on, an engine whose
-// Config.Attachments lacks the mark cannot store, erase or back up an attachment, and gets [errs.ErrInvalid] from
-// MarkAttachments.
+// MarkAttachments guards against engines that share a database but keep their attachments in different places. Call it
+// when an engine starts. The first call writes a marker file to the attachment storage, and records the file's name in
+// the database. From then on, an engine whose Config.Attachments lacks the marker cannot store, erase or back up
+// attachments, and MarkAttachments returns [errs.ErrInvalid] for that engine.
 //
-// With replace, the attachments of e become the valid ones, also for engines that are already open. Use it after the
-// original attachments were lost.
+// If replace is true, MarkAttachments writes a new marker. This engine's attachment storage then becomes the valid one,
+// even for engines that are already open. Use this after the original storage was lost, because a backup does not
+// contain the marker.
 //
-// An error that concerns the attachments has the noun [errs.NounDocument]; any other error comes from the store. A
-// backup has no mark. Without Config.Attachments, MarkAttachments does nothing.
+// An error from the attachment storage has the noun [errs.NounDocument]; any other error comes from the database.
+// MarkAttachments does nothing if Config.Attachments is nil.
 func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error {
 	config := core.Unwrap(e).Config
 	marked, ok := config.Attachments.(*attachment.Marked)
@@ -27,8 +28,11 @@ func MarkAttachments(ctx context.Context, e *engine.Engine, replace bool) error 
 	return marked.Mark(ctx, config.Random, replace)
 }
 
-// CheckAttachments returns [errs.ErrUnavailable] if the engine's attachments cannot be read, and [errs.ErrInvalid]
-// if they lack the mark of [MarkAttachments]. It writes nothing, and returns nil without Config.Attachments.
+// CheckAttachments is a health check for the storage that holds the engine's attachments. It returns
+// [errs.ErrUnavailable] if the storage cannot be read. It returns [errs.ErrInvalid] if the storage does not belong to
+// this database, that is, if it lacks the marker file that [MarkAttachments] wrote.
+//
+// It writes nothing, and returns nil if Config.Attachments is nil.
 func CheckAttachments(ctx context.Context, e *engine.Engine) error {
 	marked, ok := core.Unwrap(e).Config.Attachments.(*attachment.Marked)
 	if !ok {

@@ -15,40 +15,46 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ClockConfirmed is a gap in time that somebody has confirmed to be real.
+// ClockConfirmed describes a jump of the system clock that a person has confirmed as correct, for example after a long
+// downtime.
 type ClockConfirmed struct {
-	From time.Time `json:"from"` // the last trusted time before it
-	To   time.Time `json:"to"`   // what the clock showed when it was confirmed
+	From time.Time `json:"from"` // the last trusted time before the jump
+	To   time.Time `json:"to"`   // the time that the clock showed when it was confirmed
 
-	// Zone is the local time in which the text shows times.
+	// Zone is the time zone used when the response is formatted as text.
 	Zone calendar.Zone `json:"-"`
 }
 
-// UntrustedClock returns the times that disagree, or nil if the engine trusts the system clock. A wrong clock must
-// be kept from firing timers and dating entries, so the engine stops trusting it
+// UntrustedClock reports whether the engine has stopped trusting the system clock. It returns the conflicting times, or
+// nil if the clock is trusted. A wrong clock must not fire timers or date journal entries, so the engine stops trusting
+// the clock
 //
-//   - if the system clock and the elapsed time drift five minutes apart while the engine runs;
-//   - if, at start-up, the clock is five minutes behind the time at which the store was last in use, or more than ten
-//     working days ahead of it.
+//   - if, while the engine runs, the clock drifts five minutes from the time that has really elapsed;
+//   - if, at start-up, the clock is five minutes behind the time at which the store was last used, or more than ten
+//     working days ahead of that time.
 //
-// Meanwhile no timer fires, changes fail with [errs.ErrUnavailable], and queries answer as of the last trusted
-// time. The clock is trusted again when it is corrected, or with [Client.ConfirmClock].
+// While the clock is not trusted, no timer fires, changes fail with [errs.ErrUnavailable], and queries show the state
+// at the last trusted time. To resume, correct the clock or call [Client.ConfirmClock].
 //
-// The engine always trusts a virtual clock, a clock that agrees with a database server on another machine, and any
-// clock if Config.Skew is negative. UntrustedClock returns an error only if the store fails.
+// The engine always trusts a virtual clock, and a clock that agrees with a database server on another machine. A
+// negative Config.Skew turns the check off. UntrustedClock returns an error only if the store fails.
 func UntrustedClock(ctx context.Context, e *engine.Engine) (*view.UntrustedClock, error) {
 	return core.Unwrap(e).Districts.UntrustedClock(ctx)
 }
 
-// ConfirmClock makes the engine trust its clock again after real downtime. stated is the date and time that a person
-// has read from another clock. The register of every district that has not left this database records the gap and who
-// confirmed it. Timers then fire with the times at which they were due, so an untrusted clock hides no lateness.
+// ConfirmClock tells the engine that a jump of the system clock is correct, as after a long downtime, so that work can
+// resume; see [UntrustedClock]. The stated parameter is the current date and time, as a person has read it from another
+// clock.
 //
-// An entry that a wrong clock has dated in the future cannot be undone. For that reason ConfirmClock calls backUp,
-// unless it is nil, after all checks have passed. If backUp fails, its error is returned and nothing is written.
+// The jump and the person who confirmed it are recorded in the configuration log of every district that is still in
+// this database. Overdue timers then fire with the times at which they were due, so the interruption hides no lateness.
 //
-// The caller needs [auth.OpClockConfirm] in every district. The error is [errs.ErrInvalid] if the clock is trusted,
-// if stated differs from the system clock by five minutes or more, or if the system clock is behind the latest entry.
+// If the clock is wrong after all, entries dated in the future cannot be undone. ConfirmClock therefore calls backUp,
+// if it is not nil, once all checks have passed. If backUp fails, its error is returned and nothing is written.
+//
+// The caller needs [auth.OpClockConfirm] in every district. The error is [errs.ErrInvalid] if the clock is already
+// trusted, if stated differs from the system clock by five minutes or more, or if the system clock is behind the latest
+// entry.
 func (c Client) ConfirmClock(
 	ctx context.Context, stated time.Time, backUp func(context.Context) error,
 ) (ClockConfirmed, error) {
@@ -80,8 +86,11 @@ func (c Client) ConfirmClock(
 	return ClockConfirmed{From: untrusted.Trusted, To: untrusted.Seen, Zone: untrusted.Zone}, nil
 }
 
-// checkStated checks that the clock is untrusted, that the stated time agrees with the system clock, and that no entry
-// is later.
+// checkStated validates a person's confirmation that the system clock is right after a jump. The stated parameter is
+// the time that the person has entered.
+//
+// It returns ErrInvalid if there was no jump (untrusted is nil), if the entered time differs from the system clock by
+// clock.MaxJump or more, or if a journal entry is later than the system clock.
 func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, stated time.Time) error {
 	if untrusted == nil {
 		return errs.New(errs.ErrInvalid, "the system clock has not jumped, so there is nothing to confirm")
@@ -101,8 +110,8 @@ func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, 
 	return errmap.Wrap(err)
 }
 
-// recordConfirmation writes the gap in time into the register of every district that has not left, and then trusts the
-// clock again.
+// recordConfirmation makes the engine trust the system clock again, after the clock has jumped and a person has
+// confirmed that it is right. It first records the jump in each district's configuration log.
 func (c *call) recordConfirmation(ctx context.Context, untrusted *view.UntrustedClock) error {
 	districts, err := c.Store.Districts(ctx)
 	if err != nil {
@@ -115,7 +124,7 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		if state.HasLeft() { // it has moved to another database, and takes no record here
+		if state.HasLeft() { // relocated to another database, so its log here is closed
 			continue
 		}
 
@@ -131,12 +140,12 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 		}
 	}
 
-	// Read the clock again, because a backup may have taken minutes.
+	// Read the clock again. ConfirmClock may have spent minutes on a backup since the first reading.
 	current, err := c.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return err
 	}
-	// The clock may be trusted already, because it counts the records above as made at a trusted time.
+	// The clock may already be trusted again, because the records written above count as made at a trusted time.
 	if current == nil {
 		return nil
 	}

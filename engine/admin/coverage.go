@@ -21,9 +21,13 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Coverage compares what each member's register holds with the standard of its province, and lists the exceptions and
-// vacancies. It covers all districts, whichever the client's is. An independent district that handles cases is an
-// exception unless it is the only district; its vacancies are listed only then, or if it is the caller's own.
+// Coverage reports where districts differ from their province's standard. The standard consists of the procedure
+// versions, calendar and units that a province prescribes for its member districts. The report also lists the roles
+// that lack staff. It covers all districts, even if the client is limited to one.
+//
+// An independent district follows no province, so it is reported as differing if it handles cases. Its unstaffed roles
+// are listed only if it is the caller's own district, because reading thousands of districts would be slow. If the
+// store has only one district, that district is not reported as differing, and its unstaffed roles are always listed.
 //
 // The caller needs [auth.OpProcedureShow].
 func (c Client) Coverage(ctx context.Context) (Coverage, error) {
@@ -55,19 +59,22 @@ func (c Client) Coverage(ctx context.Context) (Coverage, error) {
 	return survey.finish(ctx), nil
 }
 
-// survey builds a [Coverage], one district at a time.
+// survey builds a [Coverage] report by comparing each district in turn with the configuration that its province
+// prescribes.
 type survey struct {
 	*call
 	now        time.Time
 	doc        Coverage
-	procedures map[string]i18n.Text      // the titles of all that are published, by name
-	exceptions map[[3]string]*Exception  // by kind, subject and title
-	differs    map[string]bool           // by district
-	runBy      map[catalogue.Version]int // the number of wards
+	procedures map[string]i18n.Text      // titles of all published procedures, by name
+	exceptions map[[3]string]*Exception  // the differences found so far, keyed by kind, subject and title
+	differs    map[string]bool           // IDs of the districts that have at least one difference
+	runBy      map[catalogue.Version]int // how many wards run each version
 	vacancies  *vacancyFinder
 }
 
-// newSurvey prepares the survey of the districts that answer, and notes those that do not.
+// newSurvey starts a [Coverage] report, which lists how districts differ from their province's configuration. The all
+// parameter lists the reachable districts; the caller must then pass each of them to addDistrict. Unreachable districts
+// are added to the report at once, as districts that cannot be compared.
 func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*survey, error) {
 	now, err := c.Districts.Now(ctx)
 	if err != nil {
@@ -116,10 +123,14 @@ func (c *call) newSurvey(ctx context.Context, all []districts.TitledDistrict) (*
 	return s, nil
 }
 
-// addDistrict adds the exceptions and vacancies of one district.
+// addDistrict adds one district to the [Coverage] report. It records how the district differs from the configuration
+// that its province prescribes, and which of its roles lack staff.
+//
+// An independent district is neither a province nor a member of one. It is reported as differing, unless it only
+// oversees other districts or is the only district in the store (s.doc.Titles lists them all).
 func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) error {
 	switch {
-	case meta.HasLeft: // another database has its register now
+	case meta.HasLeft: // relocated to another database
 		return nil
 	case meta.IsProvince:
 		s.doc.Provinces++
@@ -127,7 +138,9 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 		if !meta.OnlyOversees {
 			s.add(meta.District, ExceptionIndependent, "", i18n.T("Keeps its own procedures and calendar"))
 		}
-		if meta.District != s.Who.District { // a country may have thousands, whose registers would take seconds
+		// Check the staff only for the caller's own district. There may be thousands of independent districts, and
+		// reading their configuration logs would take seconds.
+		if meta.District != s.Who.District {
 			return nil
 		}
 	}
@@ -147,9 +160,11 @@ func (s *survey) addDistrict(ctx context.Context, meta *configlog.Metadata) erro
 	return s.vacancies.search(ctx, meta.District, org, runs)
 }
 
-// compare adds the differences between a member and the standard.
+// compare records how a member district differs from the procedure versions, calendar and units that its province
+// prescribes. If the member is a ward (a lowest-level district, as opposed to a department), compare also counts it in
+// the report's totals.
 func (s *survey) compare(ctx context.Context, member *configlog.State) error {
-	// A province that is not among the districts that answer is not asked again for each of its members.
+	// A province is listed in s.differs only if it could not be read. Do not try it again for each of its members.
 	if s.doc.Titles[member.StandardOwner()] == "" || s.differs[member.StandardOwner()] {
 		s.addUnreachable(member.District)
 		return nil
@@ -187,18 +202,21 @@ func (s *survey) compare(ctx context.Context, member *configlog.State) error {
 	return nil
 }
 
-// hasStandardUnits reports whether a member has the units and bindings of the standard, whatever it says it has copied.
+// hasStandardUnits reports whether a member district has the units and role assignments that its province prescribes.
+// It applies the province's configuration to a copy of the member's configuration, and checks that nothing changes. It
+// also returns false if the member assigns roles separately for any one procedure.
 func (s *survey) hasStandardUnits(province, member *configlog.State) bool {
 	org := member.Timeline.Latest()
 	if province.Timeline.Latest().Wards() == nil {
 		return false
 	}
 	file := org.File(member.District, nil)
-	file.Procedures = nil // compareVersions has those
+	file.Procedures = nil // compareVersions checks the procedures
 	held := file.Facts()
 	file.Follow(organisation.NewMembership(province.District, province.Timeline.Latest(), org.IsDepartment()))
 
-	// A member's binding follows the merger of another office, which the standard may still name.
+	// A role may be assigned to a unit of another district, which may since have been merged. The member then uses the
+	// successor district, while the province may still name the old one. Do not count that as a difference.
 	wasMerged := func(unit string) bool {
 		district, _, isElsewhere := strings.Cut(unit, ":")
 		return isElsewhere && s.doc.Titles[district] == ""
@@ -211,8 +229,12 @@ func (s *survey) hasStandardUnits(province, member *configlog.State) bool {
 	return slices.Equal(held, file.Facts()) && !org.BindsByProcedure()
 }
 
-// compareVersions adds the procedures in which a member has not the version that is meant for it, or a ward has not
-// that of the other wards. Each department has procedures of its own.
+// compareVersions checks which procedure versions a member of a province runs, and adds two kinds of difference to the
+// [Coverage] report:
+//
+//   - The member does not run the version that the province has chosen for it.
+//   - The member is a ward (a lowest-level district) and runs a different version from the other wards, for example to
+//     try out a new version. Departments are not compared in this way, because each has its own procedures.
 func (s *survey) compareVersions(province, member *configlog.State, now time.Time) {
 	org := member.Timeline.Latest()
 	for name, title := range s.procedures {
@@ -227,7 +249,11 @@ func (s *survey) compareVersions(province, member *configlog.State, now time.Tim
 	}
 }
 
-// compareCalendars compares the working hours of every day, so that it does not matter how a difference came about.
+// compareCalendars adds to the [Coverage] report each way in which a member district's calendar differs from its
+// province's calendar. The standard parameter is the province's calendar.
+//
+// If the member uses a different edition of the calendar, only that is reported. Otherwise the working hours are
+// compared day by day, so that a difference is found whatever caused it.
 func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calendar, member *configlog.State) error {
 	add := func(subject string, title i18n.Text) { s.add(member.District, ExceptionCalendar, subject, title) }
 	own := member.LatestCalendar()
@@ -250,7 +276,7 @@ func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calend
 		occasion := ownOccasions[date]
 		switch {
 		case occasion.Equal(standardOccasions[date]):
-			if date >= began { // a ward has no use for the hours that the province had before it existed
+			if date >= began { // ignore the province's office hours from before the member existed
 				add("hours", i18n.T("Other office hours"))
 			}
 		case occasion.IsZero():
@@ -262,8 +288,9 @@ func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calend
 	return nil
 }
 
-// differingDays returns the days on which a member has other hours than the standard. It leaves out the past days
-// before the receipt of every open case, because they can move no due date any more.
+// differingDays returns the dates, in order, on which a member district's working hours differ from those in its
+// province's calendar (standard). It omits past dates from before the oldest open case was received, because those can
+// no longer affect a due date.
 func (s *survey) differingDays(
 	ctx context.Context, standard *calendar.Calendar, member *configlog.State,
 ) (dates []calendar.Date, err error) {
@@ -274,7 +301,7 @@ func (s *survey) differingDays(
 			dates = append(dates, date)
 		}
 	}
-	if len(dates) == 0 || dates[0] >= own.DateOf(s.now) { // no case needs to be read
+	if len(dates) == 0 || dates[0] >= own.DateOf(s.now) { // no past date differs, so avoid reading the cases
 		return dates, nil
 	}
 
@@ -286,7 +313,8 @@ func (s *survey) differingDays(
 	return dates[first:], nil
 }
 
-// occasions returns the titles of a calendar's closures and of its days that are worked by swap.
+// occasions returns the titles of a calendar's special days, by date. These are the closures, such as holidays, and the
+// days that are worked in exchange for a day off.
 func occasions(cal *calendar.Calendar) map[calendar.Date]i18n.Text {
 	titles := map[calendar.Date]i18n.Text{}
 	for _, worked := range cal.Data().Worked {
@@ -306,7 +334,9 @@ func (s *survey) addUnreachable(district string) {
 	s.add(district, ExceptionBehind, "unreachable", i18n.T("Cannot be compared, because its data or its province’s cannot be read"))
 }
 
-// add notes an exception of a district. A repeat changes nothing.
+// add records one way in which a district differs from its province's configuration. The kind, subject and title
+// describe the difference; see [Exception]. Districts with the same difference share one Exception. Repeating a call
+// has no effect.
 func (s *survey) add(district string, kind ExceptionKind, subject string, title i18n.Text) {
 	key := [3]string{string(kind), subject, title.In(s.Lang)}
 	exception := s.exceptions[key]
@@ -321,7 +351,7 @@ func (s *survey) add(district string, kind ExceptionKind, subject string, title 
 	s.differs[district] = true
 }
 
-// finish returns the response.
+// finish sorts the collected results and returns the completed report. Call it after all districts have been added.
 func (s *survey) finish(ctx context.Context) Coverage {
 	keys := slices.SortedFunc(maps.Keys(s.exceptions), func(a, b [3]string) int { return slices.Compare(a[:], b[:]) })
 	s.doc.Exceptions = []Exception{}

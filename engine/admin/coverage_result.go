@@ -1,38 +1,48 @@
 package admin
 
-// Coverage says where districts differ from the standard of their province. If it has no exception, the same
-// application gets the same steps, documents, fee and due date in all of a province's wards that have the same classes.
+// Coverage reports where districts differ from their province's standard. The standard consists of the procedure
+// versions, calendar and units that a province prescribes for its wards (its lowest-level districts). Each difference
+// is called an exception.
+//
+// Wards can belong to classes, such as "remote". If there are no exceptions, an application gets the same steps,
+// documents, fee and due date in all of a province's wards that have the same classes.
 type Coverage struct {
 	Provinces  int               `json:"provinces"`       // the number of provinces that have a standard
-	Wards      int               `json:"wards"`           // the number of their wards that could be read
-	Identical  int               `json:"identical"`       // how many of Wards have no exception
-	Procedures int               `json:"procedures"`      // the number of procedures that some district runs
+	Wards      int               `json:"wards"`           // the number of wards in those provinces that could be read
+	Identical  int               `json:"identical"`       // how many of those wards have no exception
+	Procedures int               `json:"procedures"`      // the number of procedures that at least one district runs
 	Exceptions []Exception       `json:"exceptions"`      // the differences, sorted by kind and subject
-	Vacancies  []VacantRole      `json:"vacancies"`       // the roles that nobody has, sorted
+	Vacancies  []VacantRole      `json:"vacancies"`       // the roles that lack staff, sorted by role
 	Titles     map[string]string `json:"district_titles"` // the names of all districts, by id
-	// Classes lists the ids of the wards in each class. Procedures may give a class other limits, which is no exception.
+	// Classes lists the ids of the wards in each class. A class is a category of wards for which a procedure may set
+	// different time limits. Such differences are not exceptions.
 	Classes map[string][]string `json:"classes"`
-	// Common are the sorted titles of the procedures that all of Wards run in the same version.
+	// Common lists the sorted titles of the procedures that all the counted wards run in the same version.
 	Common []string `json:"-"`
 }
 
-// Exception is one difference from the standard.
+// Exception is one way in which some districts differ from the configuration that their province prescribes.
 type Exception struct {
 	Kind ExceptionKind `json:"kind"` // version, calendar, behind or independent
-	// Subject says what differs. For a version it is NAME@VERSION, with 0 for none. For a calendar it is a date,
-	// "hours" or NAME@EDITION. A district is behind in the "standard", or is "unreachable". Otherwise it is empty.
+	// Subject identifies what differs, and its form depends on the kind. For "version" it is NAME@VERSION, where
+	// version 0 means that the procedure is not run. For "calendar" it is a date, "hours" or NAME@EDITION. For "behind"
+	// it is "standard" if the district has not copied the latest changes, or "unreachable". For "independent" it is
+	// empty.
 	Subject   string   `json:"subject"`
-	Title     string   `json:"title"`     // the difference in words, in the reader's language
-	Districts []string `json:"districts"` // the ids of the districts that have it, sorted
+	Title     string   `json:"title"`     // a description of the difference, in the reader's language
+	Districts []string `json:"districts"` // the ids of the districts that differ in this way, sorted
 }
 
-// ExceptionKind is the way in which a district differs from the standard.
+// ExceptionKind says how a district differs from the configuration that its province prescribes.
 type ExceptionKind string
 
-// The kinds of exceptions.
+// The ways in which a district can differ from the configuration that its province prescribes.
 const (
-	ExceptionVersion     ExceptionKind = "version"     // it runs another version, as in a pilot
-	ExceptionCalendar    ExceptionKind = "calendar"    // it has other hours or days off, as after a storm
-	ExceptionBehind      ExceptionKind = "behind"      // it has yet to copy the standard, or cannot be read
-	ExceptionIndependent ExceptionKind = "independent" // it keeps a standard of its own
+	// ExceptionVersion means that the district runs a different version of a procedure, for example to try it out.
+	ExceptionVersion  ExceptionKind = "version"
+	ExceptionCalendar ExceptionKind = "calendar" // the district has different hours or days off, as after a storm
+	// ExceptionBehind means that the district has not copied the province's latest changes, or cannot be read.
+	ExceptionBehind ExceptionKind = "behind"
+	// ExceptionIndependent means that the district follows no province, and manages its own procedures and calendar.
+	ExceptionIndependent ExceptionKind = "independent"
 )

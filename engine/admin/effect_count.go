@@ -10,15 +10,19 @@ import (
 	"github.com/motcua/motcua/engine/internal/districts"
 )
 
-// countOpenCases adds to version.OpenCases the open cases of a lineage that are not on version.To. That includes the
-// cases of versions which were replaced long ago, or by a pilot. district is the register before the change.
+// countOpenCases counts the open cases that will stay on an old version when a district changes the version of a
+// procedure. It adds the cases on any version other than version.To to version.OpenCases. Pass the district's
+// configuration from before the change.
+//
+// The count includes the districts that were merged into this one, but omits confidential cases.
 func (c *call) countOpenCases(ctx context.Context, district *configlog.State, version *VersionChange) error {
 	if !c.mayHaveOtherVersions(ctx, district, version) {
 		return nil
 	}
 
 	open, err := c.Districts.OpenByVersion(ctx, district.District, version.Procedure)
-	// The count only informs, so a continued district that is down must not hold up the whole province.
+	// The count is only informative, so an unreachable predecessor district must not block a change to the whole
+	// province.
 	if err != nil && !errors.Is(err, errs.ErrUnavailable) {
 		return err
 	}
@@ -30,8 +34,12 @@ func (c *call) countOpenCases(ctx context.Context, district *configlog.State, ve
 	return nil
 }
 
-// mayHaveOtherVersions reports whether a lineage has ever run another version of a procedure than version.To. Asking
-// the registers first saves a query for each ward and procedure when a whole catalogue is imported.
+// mayHaveOtherVersions reports whether a district could have open cases of a procedure on a version other than
+// version.To. That is possible only if the district, or a district that was merged into it, has ever run another
+// version.
+//
+// If the result is false, the caller need not count the cases. This saves a query for each district and procedure when
+// many procedures are put in force at once.
 func (c *call) mayHaveOtherVersions(ctx context.Context, district *configlog.State, version *VersionChange) bool {
 	if district.Position == 0 { // the change creates the district
 		return false
@@ -47,12 +55,16 @@ func (c *call) mayHaveOtherVersions(ctx context.Context, district *configlog.Sta
 	})
 }
 
-// countInPilots completes the counts of a province's file that rolls a version out. A ward that has piloted the version
-// does not change, and so has no VersionChange yet, but it may still have cases of earlier versions.
+// countInPilots adds missing counts of open cases to the response, after a province has rolled out a procedure version
+// to all its wards (its lowest-level districts).
+//
+// Some wards may already have run that version as a pilot. Their version does not change, so the response has no
+// [VersionChange] for them. If such a ward still has open cases on other versions, countInPilots adds a VersionChange
+// to report those cases.
 func (b *effectBuilder) countInPilots(ctx context.Context) error {
-	// wards has the register of each listed ward, by its index in the effect.
+	// wards holds the configuration of each listed ward, by its index in b.doc.Districts.
 	wards := map[int]*configlog.State{}
-	rollouts := map[string][]VersionChange{} // by province
+	rollouts := map[string][]VersionChange{} // the procedures whose version changes, by province
 	for i, doc := range b.doc.Districts {
 		ward := b.Node.ConfigLogs.Cached(doc.District)
 		if ward == nil || doc.IsOnlyNamed || b.authorised[doc.District] || !ward.Timeline.Latest().IsWard() {
@@ -86,8 +98,9 @@ func (b *effectBuilder) countInPilots(ctx context.Context) error {
 	return nil
 }
 
-// noteAbsorbedCases says how many open cases a merger takes over from each district, because other people must finish
-// them. It leaves out confidential cases.
+// noteAbsorbedCases adds notes to the response when a change merges districts. Each note says how many open cases the
+// new district takes over from one former district, because other officers will have to finish those cases.
+// Confidential cases are not counted.
 func (b *effectBuilder) noteAbsorbedCases(ctx context.Context, effect *districts.Effect) error {
 	for _, absorbed := range effect.Absorbed() {
 		byVersion, err := b.Districts.OpenByVersion(ctx, absorbed.District, "")

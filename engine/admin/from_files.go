@@ -11,11 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
-// DistrictsFromFiles returns the ids of the districts that a program has loaded through Config.Files, sorted. A server
-// uses it to notice that a database belongs to a program that embeds the engine.
+// DistrictsFromFiles returns the sorted IDs of the districts that a program has loaded through Config.Files. A
+// non-empty result shows that the database belongs to a program which embeds the engine. Such a program may keep some
+// built-in commands disabled, so the motcua server checks this at start-up before it enables them all.
 //
-// It checks no right, and waits for a store that is slow as a whole. A district that is down while others answer is
-// omitted, so that one failed machine cannot keep a server from starting. If no district answers, it returns an error.
+// An unreachable district is omitted, so that one failed machine cannot keep a server from starting. If no district
+// responds, DistrictsFromFiles returns an error. It checks no permissions.
 func DistrictsFromFiles(ctx context.Context, e *engine.Engine) ([]string, error) {
 	host := core.Unwrap(e)
 	all, err := host.Node.Directory.Names(ctx)

@@ -17,22 +17,26 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Joining names the districts for [Client.Join].
+// Joining tells [Client.Join] which districts are to become members of their province.
 type Joining struct {
-	// Districts are the ids of the districts.
+	// Districts lists the IDs of the districts that join.
 	Districts []string
-	// DryRun checks them and reports their changes, and writes nothing.
+	// DryRun checks the districts and reports the changes without writing anything.
 	DryRun bool
-	// Progress is as in [LoadOptions].
+	// Progress, if not nil, receives progress reports; see [LoadOptions].
 	Progress func(done, total int)
 }
 
-// Join makes independent districts members of the province that each names. They take its standard, and keep their own
-// hours and days off. It checks all districts before it changes any. A member stays as it is, so an interrupted call
-// can be repeated. The result warns of the procedures that a district stops running.
+// Join makes independent districts members of their province. Each district's configuration must already name the
+// province. A member follows the province's procedure versions, calendar and units, but keeps its own office hours and
+// days off. The result warns about any procedures that a district stops running.
 //
-// The caller needs [auth.OpDistrictLoad] in each district and in its province. The error is [errs.ErrInvalid] if
-// that province has no standard, if a due date would move, or if a [VacantRole] would appear.
+// Join checks all districts before it changes any. A district that is already a member stays unchanged, so an
+// interrupted call can safely be repeated.
+//
+// The caller needs [auth.OpDistrictLoad] in each district and in its province. The error is [errs.ErrInvalid] if the
+// province prescribes no configuration for members, if a due date would change, or if a role would newly lack staff
+// (see [VacantRole]).
 func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 	_, call, err := c.begin(ctx, core.Change)
 	if err != nil {
@@ -51,7 +55,8 @@ func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 
 	load := call.newLoader(districts.LoadOptions{Joins: true}, req.DryRun, req.Progress)
 	load.check = call.checkJoining
-	load.edit = func(export []byte) []byte { return export } // the option Joins makes the whole change
+	// The text needs no edit, because the Joins option makes the change.
+	load.edit = func(export []byte) []byte { return export }
 	doc, err := load.run(ctx, files)
 	for i := range doc.Districts {
 		doc.Districts[i].warnOfDropped(call.Lang)
@@ -59,7 +64,7 @@ func (c Client) Join(ctx context.Context, req Joining) (Effect, error) {
 	return doc, err
 }
 
-// warnOfDropped warns of the procedures that a joining district stops running.
+// warnOfDropped adds a warning to doc if the district stops running any procedures as a result of joining its province.
 func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
 	var dropped []string
 	for _, version := range doc.Versions {
@@ -79,7 +84,8 @@ func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
 	doc.Diagnostics = append(doc.Diagnostics, source.Diagnostic{Diagnostic: procedure.Diagnostic{Warning: true}, Message: warning})
 }
 
-// checkJoining is the [effectCheck] of a district that joins its province.
+// checkJoining inspects the simulated effect of making a district a member of its province. It returns ErrInvalid if
+// the district did not become a member, if the due date of any case would change, or if a role would newly lack staff.
 func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjusted []scheduler.Adjustment) error {
 	before := effect.Before
 	after := effect.After.Timeline.Latest()
@@ -97,7 +103,9 @@ func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjus
 	return c.checkNoNewVacancy(ctx, before, after)
 }
 
-// checkNoNewVacancy returns ErrInvalid if an organisation has vacancies that a district does not have yet.
+// checkNoNewVacancy returns ErrInvalid if joining its province would leave a district without staff for a role that its
+// procedures need. The after parameter is the district's organisation once it has joined. Roles that already lack staff
+// are ignored.
 func (c *call) checkNoNewVacancy(ctx context.Context, district *configlog.State, after *organisation.View) error {
 	known, err := c.vacanciesUnder(ctx, district.District, district.Timeline.Latest())
 	if err != nil {
@@ -124,7 +132,8 @@ func (c *call) checkNoNewVacancy(ctx context.Context, district *configlog.State,
 		WithHint("first give the district's units the ids that the province's standard uses, and add officers with those roles")
 }
 
-// vacanciesUnder returns the vacancies of the versions that a district runs with an organisation, ignoring leave.
+// vacanciesUnder returns the roles that would lack staff if the district had the given organisation. It considers every
+// procedure that the organisation runs, and treats officers on leave as present.
 func (c *call) vacanciesUnder(ctx context.Context, district string, org *organisation.View) ([]VacantRole, error) {
 	runs, err := c.Districts.Procedures(ctx, org)
 	if err != nil {

@@ -9,32 +9,36 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
-// IsEmpty reports whether the store has no district, as before the first set-up. It uses no cache. If the store lists
-// districts and none of them answers, IsEmpty returns false and [errs.ErrUnavailable].
+// IsEmpty reports whether the store has no districts, as is the case before the first set-up. It uses no cache. If the
+// store has districts but all are unreachable, IsEmpty returns false and [errs.ErrUnavailable].
 func IsEmpty(ctx context.Context, e *engine.Engine) (bool, error) {
 	return core.Unwrap(e).Districts.IsEmpty(ctx)
 }
 
-// Lag says how far a reader has processed a district's log. Readers do the work that follows a commit: the
-// reader "deliver" opens and joins child cases, and the reader "summary" writes summaries.
+// Lag says how far a background job has processed a district's log, which lists the journal entries of all the
+// district's cases. Reader names the job: "deliver" opens child cases and reports their results to the parent, and
+// "summary" updates the cached case summaries.
 type Lag struct {
 	District, Reader string
-	// Position is the last entry that the reader has processed. Behind is the number of entries after it.
+	// Position is the log position of the last entry that the job has processed. Behind is the number of entries that
+	// it has yet to process.
 	Position, Behind int64
 }
 
-// LogProgress says where the logs of districts end, and how far their readers have got.
+// LogProgress says how many entries each district's log has, and how far the background jobs have processed them. It is
+// the result of [Progress].
 type LogProgress struct {
-	// Positions are the positions of the last entries, by district.
+	// Positions holds the position of the last entry in each log, by district ID.
 	Positions map[string]int64
-	// Lags has one element for each reader in each district.
+	// Lags has one element for each background job in each district.
 	Lags []Lag
-	// Missing are the districts that failed or did not answer within a second, sorted by id.
+	// Missing lists the sorted IDs of the districts that failed or did not respond within a second.
 	Missing []string
 }
 
-// Progress returns the progress of the logs of the named districts, or of all districts if none is named. It reads no
-// case, and returns an error only if none of the districts answers.
+// Progress reports how far the background jobs have processed the journal entries of the named districts, or of all
+// districts if none is named. Use it to monitor the backlog. It reads no cases, and returns an error only if none of
+// the districts responds.
 func Progress(ctx context.Context, e *engine.Engine, districts ...string) (p LogProgress, err error) {
 	logs, err := core.Unwrap(e).Node.Scheduler.Progress(ctx, districts...)
 	p.Positions = make(map[string]int64, len(logs))

@@ -18,27 +18,32 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// VacantRole is a role that steps need, and in which nobody can act. It blocks no adoption.
+// VacantRole is a role that a procedure needs, but in which no officer is available to act. Such a vacancy does not
+// prevent adopting the procedure.
 type VacantRole struct {
 	Role       string   `json:"role"`       // the name of the role
 	Title      string   `json:"title"`      // its title, in the reader's language
-	Procedures []string `json:"procedures"` // the names of the procedures that need it, sorted
-	Districts  []string `json:"districts"`  // the ids of the districts that must fill it, sorted
-	// DistrictTitles are the names of Districts.
+	Procedures []string `json:"procedures"` // the names of the procedures that need the role, sorted
+	// Districts lists the sorted ids of the districts that must provide an officer for the role.
+	Districts []string `json:"districts"`
+	// DistrictTitles holds the display names of Districts, in the same order.
 	DistrictTitles []string `json:"-"`
 }
 
-// vacancyFinder collects the vacancies of some versions in many districts. Thousands of procedures share a few dozen
-// roles, so it goes by role.
+// vacancyFinder finds vacancies: roles that a procedure needs, but for which a district has no officer. Call include
+// for each procedure version, then search for each district, and finally list.
+//
+// It groups the versions by role, because thousands of procedures share a few dozen roles.
 type vacancyFinder struct {
 	*call
-	leaveAt  time.Time // when leave is looked at; zero ignores it
+	leaveAt  time.Time // officers on leave at this time count as absent; zero ignores leave
 	neededBy map[source.RoleNeed][]catalogue.Version
-	offices  map[string]*organisation.View // the other districts that were read; nil for one that is not loaded
-	found    map[[2]string]*vacantRole     // by role and office
+	// offices caches the organisations of other districts. A nil value means that the district does not exist.
+	offices map[string]*organisation.View
+	found   map[[2]string]*vacantRole // keyed by the Role and Office fields of source.RoleNeed
 }
 
-// vacantRole is a [VacantRole] that is being collected.
+// vacantRole accumulates the sets from which one [VacantRole] is built.
 type vacantRole struct {
 	titles, procedures, districts map[string]bool
 }
@@ -52,20 +57,26 @@ func (c *call) newVacancyFinder() *vacancyFinder {
 	}
 }
 
-// include adds a version to those that are searched.
+// include registers the roles that a procedure version needs, so that search will check them.
 func (f *vacancyFinder) include(version catalogue.Version, needs []source.RoleNeed) {
 	for _, need := range needs {
 		f.neededBy[need] = append(f.neededBy[need], version)
 	}
 }
 
-// search notes the vacancies that the cases of a district meet, under the versions that it runs.
+// search finds the roles that a district's cases need but that have no staff, and records them in f. Such a role may be
+// in the district itself, or in another office to which the district sends requests.
+//
+// It checks the procedure versions that were registered with include. The runs function reports whether the district
+// uses a version; unused versions are ignored.
 func (f *vacancyFinder) search(
 	ctx context.Context, district string, org *organisation.View, runs func(catalogue.Version) bool,
 ) error {
 	bindsByProcedure := org.BindsByProcedure()
 	for need, versions := range f.neededBy {
-		alike := len(versions) // so many have the same bindings, and so the same answer
+		// alike is how many versions one check can cover. One check covers them all, unless the district assigns roles
+		// to different units for different procedures.
+		alike := len(versions)
 		if bindsByProcedure {
 			alike = 1
 		}
@@ -83,7 +94,12 @@ func (f *vacancyFinder) search(
 	return nil
 }
 
-// lacking returns the districts that have nobody for a need of a district's procedure.
+// lacking checks whether a role that a procedure needs has staff, for the cases of the given district. It returns the
+// IDs of the districts where staff is missing, or nil.
+//
+// A procedure can ask another office for work, such as an opinion. If the role is needed in such an office (need.Office
+// is set), the result can name the district of that office. That district is also returned if it does not exist, or if
+// it does not accept this district's requests.
 func (f *vacancyFinder) lacking(
 	ctx context.Context, district string, org *organisation.View, procedure string, need source.RoleNeed,
 ) (lacking []string, err error) {
@@ -94,7 +110,9 @@ func (f *vacancyFinder) lacking(
 		return []string{district}, nil
 	}
 
-	// An office that is bound to no unit has no vacancy, because the desk records its answers.
+	// The role need.Office stands for the other office. If the district has assigned that role to no unit, nobody is
+	// missing, because the district's own front desk records the office's answers. A unit of another district is
+	// written as "district:unit".
 	for _, bound := range org.BoundUnits(procedure, need.Office) {
 		other, unit, isElsewhere := strings.Cut(bound, ":")
 		if !isElsewhere {
@@ -105,7 +123,7 @@ func (f *vacancyFinder) lacking(
 		}
 
 		office, err := f.office(ctx, other)
-		if errors.Is(err, errs.ErrUnavailable) { // nothing is known of its staff
+		if errors.Is(err, errs.ErrUnavailable) { // its staff is unknown, so report no vacancy
 			continue
 		}
 		if err != nil {
@@ -118,7 +136,9 @@ func (f *vacancyFinder) lacking(
 	return lacking, nil
 }
 
-// canAnswer reports whether an office has somebody for a request that another district sends to one of its units.
+// canAnswer reports whether a district has an officer who can handle a request that another district sends to the given
+// unit. The office parameter is the organisation of the receiving district. If the request only asks for an opinion, an
+// officer in any role will do.
 func (f *vacancyFinder) canAnswer(office *organisation.View, unit, procedure string, need source.RoleNeed) bool {
 	if isOpinion := need.Role == need.Office; isOpinion {
 		need.Role = organisation.AnyRole
@@ -126,19 +146,23 @@ func (f *vacancyFinder) canAnswer(office *organisation.View, unit, procedure str
 	return f.isStaffed(office, casefile.UnitsForStep(office, procedure, unit, need.Role), need)
 }
 
-// isStaffed reports whether enough of the units have somebody who can act in a role.
+// isStaffed reports whether the given units have enough available officers in a role. Depending on need.Staffing, such
+// an officer is required in every unit, in at least one unit, or in none. An officer on leave counts only if a
+// substitute is present. The result is false if there are no units.
 func (f *vacancyFinder) isStaffed(org *organisation.View, units []string, need source.RoleNeed) bool {
 	atWork := func(id string) *organisation.Unit {
 		unit := org.Unit(id)
 		if unit != nil && f.actors(org, need.Role, id) == nil {
-			return &organisation.Unit{ID: id} // without its absent staff
+			return &organisation.Unit{ID: id} // nobody is available, so treat the unit as having no officers
 		}
 		return unit
 	}
 	return len(units) > 0 && len(need.Staffing.VacantUnits(need.Role, units, atWork)) == 0
 }
 
-// isBarred reports whether two moves that need different people would always fall to the same person.
+// isBarred reports whether a separation-of-duties rule cannot be met with the available staff. Such a rule requires
+// different people to act in the roles need.ApartFrom and need.Role, for example to draft and to approve. The result is
+// true if both roles have staff, but no two different people can fill them.
 func (f *vacancyFinder) isBarred(org *organisation.View, procedure string, need source.RoleNeed) bool {
 	if need.ApartFrom == "" {
 		return false
@@ -150,14 +174,16 @@ func (f *vacancyFinder) isBarred(org *organisation.View, procedure string, need 
 	return earlier != nil && later != nil && !slices.ContainsFunc(earlier, hasPartner)
 }
 
-// roleActor is a person who acts for the holder of a role: that holder, or a substitute.
+// roleActor is a person who can act in a role. The holder is the officer who has the role. The person is either that
+// officer or, while that officer is on leave, a substitute.
 type roleActor struct{ person, holder string }
 
 func (a roleActor) isApartFrom(b roleActor) bool {
 	return a.person != b.person && a.person != b.holder && a.holder != b.person && a.holder != b.holder
 }
 
-// actors returns those who can act in a role in some units.
+// actors returns the people who can act in a role in the given units. An officer who is on leave at f.leaveAt is
+// replaced by any substitutes who are present.
 func (f *vacancyFinder) actors(org *organisation.View, role string, units ...string) (actors []roleActor) {
 	isPresent := func(person string) bool { return f.leaveAt.IsZero() || org.AwayUntil(person, f.leaveAt).IsZero() }
 	for _, unit := range units {
@@ -176,7 +202,8 @@ func (f *vacancyFinder) actors(org *organisation.View, role string, units ...str
 	return actors
 }
 
-// office returns the organisation of another district, or nil if that is not loaded.
+// office returns the organisation of another district, or of its successor if the district was merged. It returns nil
+// if the district does not exist. Results are cached.
 func (f *vacancyFinder) office(ctx context.Context, district string) (*organisation.View, error) {
 	if org, isRead := f.offices[district]; isRead {
 		return org, nil
@@ -190,7 +217,9 @@ func (f *vacancyFinder) office(ctx context.Context, district string) (*organisat
 	return org, nil
 }
 
-// note records that some districts lack a role, which those of the versions need that are run.
+// note records that no officer has a needed role. The lacking parameter lists the districts where the officer is
+// missing, and versions lists the procedure versions that need the role. The runs function reports whether a version is
+// in use; unused versions are not recorded.
 func (f *vacancyFinder) note(
 	need source.RoleNeed, lacking []string, versions []catalogue.Version, runs func(catalogue.Version) bool,
 ) {
@@ -212,7 +241,7 @@ func (f *vacancyFinder) note(
 	}
 }
 
-// list returns what was found, sorted by role.
+// list returns the vacancies that search has found, sorted by role. The result is never nil.
 func (f *vacancyFinder) list(ctx context.Context) []VacantRole {
 	keys := slices.SortedFunc(maps.Keys(f.found), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) })
 	list := []VacantRole{}
@@ -220,7 +249,7 @@ func (f *vacancyFinder) list(ctx context.Context) []VacantRole {
 		role := f.found[key]
 		vacancy := VacantRole{
 			Role:       key[0],
-			Title:      slices.Sorted(maps.Keys(role.titles))[0], // procedures may word it differently
+			Title:      slices.Sorted(maps.Keys(role.titles))[0], // procedures may give the role different titles
 			Procedures: slices.Sorted(maps.Keys(role.procedures)),
 			Districts:  slices.Sorted(maps.Keys(role.districts)),
 		}
@@ -233,7 +262,9 @@ func (f *vacancyFinder) list(ctx context.Context) []VacantRole {
 	return list
 }
 
-// findVacancies returns the vacancies that the adopted versions will meet.
+// findVacancies returns the roles that will lack staff once the requested procedure versions are in force. It checks
+// each district that will run one of the versions. The result is empty if the request withdraws a procedure or concerns
+// a calendar.
 func (x *adopter) findVacancies(ctx context.Context) ([]VacantRole, error) {
 	if x.req.Withdraw || x.req.Calendar != nil {
 		return []VacantRole{}, nil
@@ -268,7 +299,9 @@ func (x *adopter) findVacancies(ctx context.Context) ([]VacantRole, error) {
 	return finder.list(ctx), nil
 }
 
-// organisationAfter returns the units and bindings that a follower will have once it has copied the changes.
+// organisationAfter predicts the units and role assignments that a district will have once the changes drafted in std
+// are stored. The district may be the owner of the changed configuration, or a member that will copy the changes from
+// its province.
 func (std *standard) organisationAfter(district *configlog.State) (*organisation.View, error) {
 	standardOwner := std.after.Timeline.Latest()
 	if district.District == std.after.District {

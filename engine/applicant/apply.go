@@ -8,34 +8,35 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 )
 
-// Application is what an applicant files.
+// Application is the input to [Client.Apply], which opens a case for the applicant.
 type Application struct {
 	// District is the id of the district to apply to.
 	District string
-	// Procedure is the name of one of its offers.
+	// Procedure is the name of a procedure that [Client.Offers] lists for the district.
 	Procedure string
-	// Input has the answers to the offer's form, as in engine.Command.Input. A document is a list of ids from
-	// [Client.Upload].
+	// Input holds the values for the application form, as in engine.Command.Input. The value for a document is a list
+	// of IDs from [Client.Upload].
 	Input map[string]any
-	// Key is the service's own reference for the case, or "". Officers see it and can find the case by it. It can never
-	// be erased, so it must not be personal. A district has one case for each key, whoever filed it, so a key also
-	// makes the call idempotent.
+	// Key is the portal's own reference for the case, or "". Officers can see the key and search by it. It can never be
+	// erased, so it must not contain personal data. Keys are unique within a district, across all applicants, so a key
+	// also makes the call idempotent.
 	Key string
-	// ID makes a call without a Key idempotent. It need be unique only among this login's applications.
+	// ID makes the call idempotent if Key is empty. It needs to be unique only among this applicant's applications.
 	ID string
 }
 
-// Apply files an application, and returns its case. Bad input is an *errs.RefusedError, whose Fields list every
-// mistake. A procedure that is no offer is ErrNotFound. A receipt gets ErrDenied, and so does an application for an
-// offer that is not online. The eleventh application of a day in one district is ErrQuota.
+// Apply files an application online, and returns the new case. Repeating an application with the same Key or ID returns
+// the case that was opened the first time, so it is safe to retry. Any other use of that Key or ID returns ErrConflict.
 //
-// The same application with the same Key or ID is a retry, and returns the case that it opened. Any other use of that
-// Key or ID is ErrConflict.
+// For invalid input, Apply returns an *errs.RefusedError whose Fields list every mistake. It returns ErrNotFound if the
+// district does not offer the procedure. It returns ErrDenied if the procedure accepts no online applications, or if
+// the client was created with [WithReceipt]. An applicant may file ten applications a day in one district; after that
+// the error is ErrQuota.
 func (c *Client) Apply(ctx context.Context, application Application) (Case, error) {
 	if err := c.requirePerson(); err != nil {
 		return Case{}, err
 	}
-	// queryCtx caches the districts' registers, and serves only to find the offer. The command gets ctx.
+	// Use queryCtx only to find the offer, because it caches the districts' configuration logs. The command uses ctx.
 	queryCtx, call, err := c.beginAsService(ctx)
 	if err != nil {
 		return Case{}, err
@@ -53,7 +54,7 @@ func (c *Client) Apply(ctx context.Context, application Application) (Case, erro
 		Key:       application.Key,
 		Command:   engine.Command{Input: application.Input},
 	}
-	if application.Key == "" { // the engine refuses an opening that has both
+	if application.Key == "" { // the engine refuses a command that has both a key and an ID
 		opening.ID = application.ID
 	}
 	opened, err := c.sender(application.District).OpenCase(ctx, opening)

@@ -10,20 +10,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Client acts for one applicant. It is immutable, cheap to make and safe for concurrent use.
+// Client reads and acts on the cases of one applicant. Create a Client with [WithLogin] or [WithReceipt]. A Client is
+// immutable, cheap to make and safe for concurrent use.
 //
-// A parameter named ref is the whole number of a case, or its key.
+// In its methods, the ref parameter identifies a case, either by its full number or by the key that it was filed with
+// ([Application.Key]).
 type Client struct {
-	operator *engine.Client // in the client's language
+	operator *engine.Client // has unrestricted rights, and carries the response language
 	who      snapshot.Applicant
 }
 
-// WithLogin returns the client of a user whom a service, such as a portal, has signed in. id is any text that is
-// unique to that person in the service. It is personal data, and is stored outside the journal. With an empty id, the
-// client reads only districts and offers.
+// WithLogin returns a client for an applicant who has signed in to a service (an external program, such as a portal).
+// The id parameter is any text that identifies the applicant uniquely within the service. The ID is personal data, so
+// it is stored outside the journal. If id is empty, the client can only list districts and the procedures that they
+// offer.
 //
-// The service must have ForApplicants, and must not be changed afterwards. It limits the client to its districts and
-// procedures. No login can open or see a confidential case.
+// The service must have ForApplicants set, and must not be modified afterwards. The client is limited to the service's
+// districts and procedures, and can never open or see a confidential case.
 func WithLogin(eng *engine.Engine, service *view.Service, id string) *Client {
 	return &Client{
 		operator: eng.Operator(),
@@ -31,16 +34,19 @@ func WithLogin(eng *engine.Engine, service *view.Service, id string) *Client {
 	}
 }
 
-// WithReceipt returns the client of whoever has the number and the code on a receipt. An unknown number and a wrong
-// code give the same ErrUnauthenticated. A front end that is open to the public must limit the attempts, as package
-// signin does.
+// WithReceipt returns a client for an applicant who has not signed in, but has the case number and the code printed on
+// a receipt. It returns the same ErrUnauthenticated for an unknown number as for a wrong code. A public front end must
+// rate-limit these attempts, as Access.TryReceipt in package signin does.
 //
-// The number may be written as the receipt prints it ("Số: H29-261201-0001/TNHS"), with any spaces and dashes, and
-// without the office's code if only one office has such a number.
+// The number may be typed as it is printed ("Số: H29-261201-0001/TNHS"), with any spaces and dashes. The office's code
+// ("H29") may be omitted if only one office has such a number.
 //
-// A receipt proves less than a login, because it can be lost and officers can read its code. So it opens one case,
-// and cannot apply or withdraw. It opens the files of the result only if the applicant chose to get the result online.
-// For a confidential case it gets no reason and no paper.
+// A receipt can be lost, and officers can read its code, so the client is more restricted than a client from
+// [WithLogin]:
+//
+//   - It has access to one case only, and cannot file or withdraw an application.
+//   - It can download the result only if the applicant chose to get the result online.
+//   - For a confidential case, it does not see the office's reasons or any issued document.
 func WithReceipt(ctx context.Context, eng *engine.Engine, number, code string) (*Client, error) {
 	operator := eng.Operator()
 	ctx, call, err := core.Begin(ctx, core.Unwrap(operator), core.Query)
@@ -55,13 +61,15 @@ func WithReceipt(ctx context.Context, eng *engine.Engine, number, code string) (
 	return &Client{operator: operator, who: snapshot.Applicant{Receipt: key}}, nil
 }
 
-// InLanguage returns a copy of the client whose responses are in a language. The default is the engine's.
+// InLanguage returns a copy of the client that responds in the given language. By default, a client uses the engine's
+// language.
 func (c *Client) InLanguage(lang i18n.Lang) *Client {
 	return &Client{operator: c.operator.InLanguage(lang), who: c.who}
 }
 
-// begin starts a call that reads with the operator's rights. Whatever it reads must therefore pass [Client.own], or be
-// public.
+// begin starts an engine call on behalf of the applicant. The call can read every case, because it has the operator's
+// unrestricted rights. Before showing anything that is not public, the caller must therefore check with [Client.own]
+// that the case belongs to the applicant.
 func (c *Client) begin(ctx context.Context, mode core.Mode) (context.Context, *core.Call, error) {
 	if err := c.who.Check(); err != nil {
 		return ctx, nil, err
@@ -69,13 +77,17 @@ func (c *Client) begin(ctx context.Context, mode core.Mode) (context.Context, *c
 	return core.Begin(ctx, core.Unwrap(c.sender("")), mode)
 }
 
-// sender returns the engine's client that sends this applicant's commands to a district, or to none for "". It does
-// not check whose case a command is for, and its errors are the operator's.
+// sender returns an engine client that sends commands to the given district in this applicant's name. Pass "" for calls
+// that need no district, such as uploads.
+//
+// The returned client does not check that a case belongs to the applicant, and its errors may contain details that the
+// applicant must not see.
 func (c *Client) sender(district string) *engine.Client {
 	return core.ForApplicant(c.operator.InDistrict(district), c.who)
 }
 
-// requirePerson returns ErrDenied for a service that has not said for whom it acts.
+// requirePerson returns an error unless the client represents a particular applicant, identified by a receipt or a
+// login. The error is ErrDenied if a portal created the client with an empty login ID.
 func (c *Client) requirePerson() error {
 	if err := c.who.Check(); err != nil {
 		return err

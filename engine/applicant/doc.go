@@ -1,22 +1,26 @@
-// Package applicant is the client for the people who apply: it lists what a district offers, files applications,
-// shows how they stand, answers the office's requests and opens the papers that the office has issued.
+// Package applicant is the API for portals and public web pages that serve applicants. With it, an applicant can list
+// the procedures that a district offers, file an application, follow its progress, respond to the office's requests and
+// download the documents that the office has issued.
 //
-// An applicant is known in one of two ways, and both get the same [Client]:
+// There are two ways to get a [Client]:
 //
-//   - [WithLogin] is for a portal that has signed its user in. The login owns the cases that a service of the same
-//     name opened for it.
-//   - [WithReceipt] is for whoever has the number and the code that are printed on a receipt. It opens that one case.
+//   - [WithLogin] is for a portal that has signed its user in. The client has access to the cases that were filed for
+//     that login through a portal with the same service name.
+//   - [WithReceipt] is for somebody who has the case number and the code printed on a receipt. The client has access to
+//     that one case.
 //
-// Both follow the application through transfers and replacements, under its first number, code and key.
+// An application may continue in a new case, when it is transferred to another district or when its case is voided and
+// replaced. The client follows these changes, so the applicant keeps using the original number, code and key.
 //
-// A portal needs to know no procedure. [Client.Offer] and each [Action] have a form, whose answers are the input of
-// [Client.Apply] and [Client.Do]. What a child case needs from the applicant is shown as if their own case needed it.
+// A portal needs no knowledge of particular procedures. [Client.Offer] and each [Action] supply a form, and the portal
+// passes the completed form to [Client.Apply] or [Client.Do]. If a child case (work delegated to another office) needs
+// something from the applicant, the request appears in the applicant's own case.
 //
-// Responses and errors contain no internal note, value or file of the office, and nothing of other people's cases, so
-// they can be shown whole. A case, action or paper that is not the caller's is errs.ErrNotFound, exactly like one
-// that does not exist.
+// Responses and errors are safe to show to the applicant in full. They contain none of the office's internal notes,
+// values or files, and nothing about other people's cases. Asking for somebody else's case, action or document returns
+// the same errs.ErrNotFound as asking for one that does not exist.
 //
-// The guide is cmd/motcua/docs/portal.md.
+// For a guide, see cmd/motcua/docs/portal.md.
 //
 // The API of this package may change in any release.
 package applicant

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 )
 
-// The errors for what is not the caller's do not repeat what was asked for. So they are the same for every stranger's
-// case, and for one that does not exist.
+// The "not found" errors below deliberately omit the requested ID, so that the error for somebody else's case is
+// identical to the error for a case that does not exist.
 
 func errNoCase() error {
 	return errs.New(errs.ErrNotFound, "you have no such case").About(errs.NounCase).
@@ -36,8 +36,8 @@ func errUnreachable() error {
 	return errs.New(errs.ErrUnavailable, "an office that works on this case cannot be reached now")
 }
 
-// withoutDetails replaces an error about damaged data, which may name another case or quote an entry. It returns any
-// other error as it is.
+// withoutDetails makes err safe to show to an applicant. An ErrCorrupt may name somebody else's case or quote a journal
+// entry, so it is replaced with a generic ErrCorrupt. Any other error, or nil, is returned unchanged.
 func withoutDetails(err error) error {
 	if !errors.Is(err, errs.ErrCorrupt) {
 		return err
@@ -45,9 +45,12 @@ func withoutDetails(err error) error {
 	return errs.New(errs.ErrCorrupt, "the case cannot be read").WithHint("please ask at the desk")
 }
 
-// refusalForApplicant copies from the refusal of a command what its applicant may know. district and number are those
-// of their own case, because the original may name a descendant; number is "" for an opening. It returns any other
-// error as withoutDetails does.
+// refusalForApplicant makes the error from an applicant's command safe to show to the applicant. If the engine refused
+// the command, the reason is kept only if it cannot reveal anything internal to the office. Other errors go through
+// withoutDetails.
+//
+// The district and number parameters identify the applicant's own case in the new error, because the original error may
+// name a child case. The number is "" if the case has not been opened yet.
 func refusalForApplicant(call *core.Call, district, number string, err error) error {
 	var original *casefile.Refusal
 	refused, isRefusal := errors.AsType[*errs.RefusedError](err)
@@ -61,12 +64,12 @@ func refusalForApplicant(call *core.Call, district, number string, err error) er
 		// The action was offered when the applicant read the case, which has since changed, ended or left that state.
 		return errChanged()
 	case casefile.CodeNeeds, casefile.CodePastDate, casefile.CodeGuard, casefile.CodeContinued:
-		// These reasons are made of the applicant's input, of the procedure's published text and of districts' titles.
+		// These reasons quote only the applicant's input, the published procedure and the titles of districts.
 		shown.Reason = original.Reason
 		shown.Names = original.Names
 		shown.Args = original.Args
 		shown.Fields = original.Fields
-	default: // the reason may name an officer, a unit or a value of the office
+	default: // the reason may name an officer or a unit, or quote an internal value
 		shown.Reason = i18n.T("this cannot be done online now; please ask at the desk")
 	}
 	return call.Refused(district, number, shown)

@@ -9,26 +9,30 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Upload is a file that an applicant has sent, and can now name in the input of an application or an action.
+// Upload describes a file that an applicant has uploaded. To submit the file as a document, put its ID in the input of
+// an application or an action.
 type Upload struct {
-	// ID is what to give for a document. Only the same applicant can use it, once, and within a day.
+	// ID identifies the file in a form's input. It can be used once, within a day, and only by the applicant who
+	// uploaded the file.
 	ID string `json:"id"`
-	// Name is the name of the file, without folders. It ends as its type requires.
+	// Name is the file name, without folders, and with an extension that matches Type.
 	Name string `json:"name"`
-	// Type is its media type, as its bytes show it.
+	// Type is the media type, as detected from the file's content.
 	Type string `json:"type"`
-	// Size is its length in bytes.
+	// Size is the file's length in bytes.
 	Size int64 `json:"size"`
 }
 
-// Upload stores a file. name is what the applicant calls it, and may be empty. A file that is empty, or is not a PDF,
-// JPEG, PNG, DOCX or XLSX, is ErrInvalid, and is not stored. Whether a file suits a document is checked when it is
-// handed in.
+// Upload stores a file so that the applicant can submit it with [Client.Apply] or [Client.Do]. The name parameter is
+// the applicant's file name, and may be empty. The file must be a non-empty PDF, JPEG, PNG, DOCX or XLSX; otherwise
+// Upload stores nothing and returns ErrInvalid. Any requirements of a particular document are checked later, on
+// submission.
 //
-// An applicant may upload 200 MB in 24 hours, whether or not the files are handed in. Beyond that, or while the
-// engine's Config.IsDiskLow is true, reading stops with ErrQuota.
+// An applicant may upload 200 MB in 24 hours, including files that are never submitted. Upload stops reading and
+// returns ErrQuota beyond that limit, or while the engine's Config.IsDiskLow reports true.
 //
-// A receipt gets ErrDenied unless one of its actions takes a file, and content is then not read.
+// A client made by [WithReceipt] may upload only while its case has an action that accepts a file. Otherwise Upload
+// returns ErrDenied without reading content.
 func (c *Client) Upload(ctx context.Context, name string, content io.Reader) (Upload, error) {
 	if err := c.checkRightToUpload(ctx); err != nil {
 		return Upload{}, err
@@ -42,8 +46,9 @@ func (c *Client) Upload(ctx context.Context, name string, content io.Reader) (Up
 	return Upload{ID: named.ID, Name: named.Name, Type: stored.Type, Size: stored.Size}, nil
 }
 
-// checkRightToUpload returns nil for a login that has an id, and for a receipt that has an action which takes a
-// file. A login may need a file for a new application, but a receipt cannot apply, and has no other use for one.
+// checkRightToUpload returns an error unless the applicant may upload files. An applicant who has signed in always may,
+// because the file could be for a new application. An applicant who has only a receipt cannot file new applications,
+// and so may upload only while the receipt's case has an action that accepts a file.
 func (c *Client) checkRightToUpload(ctx context.Context) error {
 	if !c.who.IsReceipt() {
 		return c.requirePerson()

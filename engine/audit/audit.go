@@ -19,32 +19,37 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// CaseAudit is the result of auditing one case.
+// CaseAudit is the result of auditing one case or one district.
 type CaseAudit struct {
 	auditview.Audit
-	// Hashes are the hexadecimal hashes of the entries, in order. Each covers all earlier entries.
+	// Hashes lists the hashes of the case's journal entries, in order and in hexadecimal. Each hash also covers all
+	// earlier entries. The list is empty if a whole district was audited.
 	Hashes []string `json:"hashes"`
 
-	// Case is the id of the case, or "" if a whole district was audited.
+	// Case is the ID of the case, or "" if a whole district was audited.
 	Case string `json:"-"`
 }
 
-// ClientOptions are the options of [Client.Audit], which uses the engine's attachments and calendars, and no seals.
-// [Options] describes the fields.
+// ClientOptions configures [Client.Audit]. Both fields are optional, and have the same meaning as in [Options].
 type ClientOptions struct {
 	Period   view.Period
 	Progress func(done, of int64)
 }
 
-// Audit checks that each entry of a case was decided by the rules, and that the case's journal, stored state and values
-// agree. ref names the case, as for [engine.Client.Case]. Audit checks what is written now, whatever the client's time.
-// A discrepancy is part of the response, not an error.
+// Audit checks the history of a case: that the rules allowed each journal entry, and that the journal, the stored state
+// and the stored values agree. The ref parameter identifies the case, as for [engine.Client.Case]. A discrepancy is
+// reported in the result, not as an error.
 //
-// If ref is empty, Audit checks the client's district and its predecessors as [Replay] does. Others can go on working
-// meanwhile, because the audit stops where the logs ended when it began. It takes as long as replaying every entry.
-// It checks confidential cases for every caller, but counts them only for an auditor.
+// If ref is empty, Audit checks the client's whole district, and the districts that were merged into it, as [Replay]
+// does. This replays every entry, so it can be slow. It does not block other work, and ignores entries that are written
+// after it starts. Confidential cases are always checked, but are included in the counts only if the caller is an
+// auditor.
 //
-// It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if ref names no case that the caller may see.
+// Audit always checks the current data, even if the client is set to a past time. It uses the engine's attachments and
+// calendars, and compares nothing with saved checkpoints.
+//
+// It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if the case does not exist or the caller may not see
+// it.
 func (c Client) Audit(ctx context.Context, ref string, options ClientOptions) (doc CaseAudit, err error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -72,7 +77,8 @@ func (c Client) Audit(ctx context.Context, ref string, options ClientOptions) (d
 	return doc, nil
 }
 
-// auditCase audits one case, and adds the hashes of its entries to the response.
+// auditCase implements [Client.Audit] for a single case. It checks the caller's right, replays the case's journal, and
+// returns the outcome together with the hash of each entry.
 func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions) (doc CaseAudit, err error) {
 	key, err := c.Find.Case(ctx, ref, auth.OpAudit)
 	if err != nil {
@@ -84,13 +90,13 @@ func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions)
 	}
 	source.period = options.Period
 	source.progress = options.Progress
-	source.machines = c.Node.Machines // spares compiling the store's procedures again for a single case
+	source.machines = c.Node.Machines // reuse the engine's compiled procedures instead of compiling them again
 
 	row, err := c.Node.Cases.CaseRow(ctx, key)
 	if err != nil {
 		return CaseAudit{}, errmap.NotFound(err, errmap.NoCase(ref))
 	}
-	// The source was made for the case's district alone, so live[0] is where that district's log and register end.
+	// The source covers only the case's district, so live[0] holds the end positions of that district's logs.
 	if doc.Audit, err = replay.AuditCase(source, source.live[0], &row); err != nil {
 		return CaseAudit{}, errmap.Wrap(err)
 	}
@@ -105,37 +111,45 @@ func (c *call) auditCase(ctx context.Context, ref string, options ClientOptions)
 	return doc, nil
 }
 
-// Options are the options of [Replay]. Each may be left out.
+// Options configures [Replay]. All fields are optional.
 type Options struct {
-	// Attachments are compared with the files that were submitted. A missing one fails the audit.
+	// Attachments holds the submitted files. The audit compares each file with the hash in the journal, and fails if a
+	// file is missing.
 	Attachments store.Attachments
-	// Checkpoints are those that a witness took from the store. Each log and register must begin with what each seal covers.
-	// No later command or record may be dated more than five minutes before the seal was received. If a restore has
-	// lost sealed history, the audit fails until [auditview.Audit.Accept] is called for that restore.
+	// Checkpoints holds the signed hashes of the districts' logs that a witness (an independent party) has saved. The
+	// audit checks that the history covered by each checkpoint is unchanged. It also checks that no later command or
+	// configuration record is dated more than five minutes before the witness received the checkpoint.
+	//
+	// If a database restore has lost history that a checkpoint covers, the audit fails until [auditview.Audit.Accept]
+	// is called for that loss.
 	Checkpoints checkpoint.Archive
-	// Calendars returns the auditor's own copy of a base calendar, like the field Calendars of [engine.Config]. It is
-	// asked for the one that a district first named and, failing that, for "vietnam" if the district is in that zone.
-	// The audit lists each calendar of the district without which a case would be late under that copy. If there is no
-	// such copy, the district's first calendar takes its place.
+	// Calendars returns the auditor's own copy of the named shared calendar, like the Calendars field of
+	// [engine.Config]. A district could hide lateness by adding days off to its calendar. The audit uses the copy to
+	// expose this: it lists each version of a district's calendar without which a case would be late.
+	//
+	// The audit first asks for the calendar that the district originally named. Failing that, it asks for "vietnam" if
+	// the district is in that time zone. If there is still no copy, it compares with the district's first calendar.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Period limits the counts of first promises and buck-passing to the cases that were received in it. Every case is
-	// still checked. An empty or invalid period selects all.
+	// Period limits the audit's statistics to the cases that were received in that period. The statistics cover
+	// original due dates, and cases that were passed on without being worked on (buck-passing). Every case is still
+	// checked. An empty or invalid period selects all cases.
 	Period view.Period
-	// Progress is called with the steps that the audit has done, out of how many. The calls are frequent and do not
-	// overlap. An audit of a store in use may begin again at 0.
+	// Progress is called with the number of steps completed and the total number of steps. Calls are frequent, but
+	// never concurrent. The count may restart at 0 if the store is written to during the audit.
 	Progress func(done, of int64)
 }
 
-// Replay audits a whole store. It replays every entry, recomputes everything else from the bytes of the journals and
-// registers, and names the first discrepancy. If others write to the store meanwhile, it may have to check less; see
-// InUse in [auditview.Audit].
+// Replay audits a whole store, such as a backup, without needing an engine. It re-executes every journal entry,
+// recomputes all derived data from the journals and configuration logs, and reports the first discrepancy in the
+// result. If the store is written to during the audit, some checks may be skipped; see InUse in [auditview.Audit].
 //
-// That proves that the store agrees with itself. Only Options.Seals can show that the history was not rewritten.
+// On its own, this shows only that the store is consistent. To detect history that was rewritten with new hashes, set
+// [Options.Checkpoints].
 //
-// Replay has no caller, and checks no right. It returns [errs.ErrInvalid] if the seals cannot be read. Any other
-// error reports a failure of the store, never a discrepancy.
+// Replay checks no permissions. It returns [errs.ErrInvalid] if the checkpoints cannot be read. Any other error means
+// that the store failed; a discrepancy is never returned as an error.
 func Replay(ctx context.Context, db store.Store, options Options) (auditview.Audit, error) {
-	// A nil archive must stay nil, because that is what makes the audit skip the seals.
+	// Do not wrap a nil archive, because nil tells the audit to skip the checkpoints.
 	checkpoints := options.Checkpoints
 	if checkpoints != nil {
 		checkpoints = callersArchive{checkpoints}
@@ -163,14 +177,14 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 	if err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
-	// A second audit cannot help if the positions of the logs or cursors were damaged, or if the only fault is sealed
-	// history that a restore has lost (IsLost).
+	// A second audit is needed only if a concurrent write could explain the discrepancy. It cannot explain corrupt log
+	// positions or cursors (isDamaged), or history that a restore has lost (IsLost).
 	if isDamaged || result.FirstDiscrepancy == nil || result.IsLost() {
 		return result, nil
 	}
 
-	// A concurrent write may have caused the discrepancy. If there was one, audit again as a store that is in use,
-	// which stops where the logs end now.
+	// A concurrent write may have caused the discrepancy. If the store has changed, audit again, and this time ignore
+	// everything after the current ends of the logs.
 	after, err := readProgress(ctx, db)
 	if err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
@@ -183,7 +197,7 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 	if result, err = replay.Audit(source, checkpoints); err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
-	// The verdict was worded before InUse was set, and would claim more than this audit has checked.
+	// Rewrite the verdict after setting InUse. Otherwise it would claim more than this audit has checked.
 	result.InUse = true
 	result.Verdict = result.Claim()
 	return result, nil
@@ -191,8 +205,8 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 
 func (s *storeSource) Period() view.Period { return s.period }
 
-// storeProgress holds the positions of a store's logs, registers and cursors. Two readings differ if somebody wrote to
-// the store between them.
+// storeProgress records how far a store's logs and its background workers' cursors have advanced. [Replay] compares the
+// values from before and after an audit to detect concurrent writes.
 type storeProgress struct {
 	logs    []store.District
 	cursors map[string]map[string]int64
@@ -206,7 +220,8 @@ func readProgress(ctx context.Context, s store.Store) (p storeProgress, err erro
 	return p, err
 }
 
-// callersArchive turns the errors of the caller's archive into ErrInvalid, so that they are not blamed on the store.
+// callersArchive wraps a checkpoint archive supplied by the caller, and converts its errors to ErrInvalid. An
+// unreadable archive is then reported as bad input rather than as a failure of the database.
 type callersArchive struct{ archive checkpoint.Archive }
 
 func (a callersArchive) Districts() ([]string, error) { return orInvalid(a.archive.Districts()) }
@@ -215,7 +230,7 @@ func (a callersArchive) Checkpoints(district string) ([]checkpoint.Kept, error) 
 	return orInvalid(a.archive.Checkpoints(district))
 }
 
-// orInvalid passes a result on, and turns its error into an ErrInvalid.
+// orInvalid returns v unchanged, and converts a non-nil err to an ErrInvalid.
 func orInvalid[T any](v T, err error) (T, error) {
 	if err != nil {
 		err = errs.Invalid(err)

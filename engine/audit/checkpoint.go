@@ -8,57 +8,63 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 )
 
-// Checkpoint is a signed checkpoint of one district's log and register.
+// Checkpoint is a signed hash of one district's log of journal entries and of its configuration log. An independent
+// witness saves checkpoints so that an audit can detect later changes to that history.
 type Checkpoint struct {
-	// District is the id of the district.
+	// District is the district's ID.
 	District string `json:"district"`
 	CheckpointSizes
-	// Root is the RFC 6962 root of the log, in base64.
+	// Root is the RFC 6962 Merkle tree hash of the district's log of entries, in base64.
 	Root string `json:"root"`
-	// Epoch is the id of the latest restore or other break in the history. It is omitted if there is none.
+	// Epoch identifies the latest database restore or other break in the district's history. It is omitted if there has
+	// been none.
 	Epoch string `json:"epoch,omitempty"`
 	// Key is the public key that verifies the signature.
 	Key string `json:"key"`
-	// Signed is the seal itself, a C2SP checkpoint. Keep this text: the fields above only repeat it.
+	// Signed is the signed text, in the C2SP checkpoint format. Save this text: the fields above only repeat what it
+	// says.
 	Signed string `json:"checkpoint"`
-	// Proof is the RFC 6962 consistency proof from the earlier size of the log that was asked for,
-	// in base64. It is empty if none was, or if the log is not longer than that.
+	// Proof is an RFC 6962 consistency proof, as base64 hashes. It shows that the log of entries has only been appended
+	// to since it had the earlier size given in the request. It is empty if no size was given, or if the log has not
+	// grown beyond that size.
 	Proof []string `json:"proof"`
-	// ConfigLogProof is the same for the register.
+	// ConfigLogProof is the corresponding consistency proof for the configuration log.
 	ConfigLogProof []string `json:"config_log_proof"`
 }
 
-// CheckpointSizes says how much a seal covers.
+// CheckpointSizes gives the lengths of a district's log of journal entries and of its configuration log, at the time of
+// a checkpoint. A checkpoint is a signed hash of these two logs.
 type CheckpointSizes struct {
-	// Entries is the number of entries of the district's log.
+	// Entries is the number of journal entries in the district's log.
 	Entries int64 `json:"size"`
-	// Records is the number of records of its register.
+	// Records is the number of records in the district's configuration log.
 	Records int64 `json:"config_log_size"`
 }
 
-// CheckpointedLogs lists the districts that have a seal.
+// CheckpointedLogs lists the districts for which a checkpoint (a signed hash of the district's logs) can be requested.
 type CheckpointedLogs struct {
-	// Districts are their ids, sorted. They include districts that another has taken over.
+	// Districts holds the district IDs, sorted. It includes districts that have been merged into another.
 	Districts []string `json:"districts"`
 }
 
-// Checkpointer makes the seals of an engine's districts. Its methods check no right, so that a witness needs no login that
-// the operator could withdraw. A seal reveals only how many entries and records there are.
+// Checkpointer produces checkpoints: signed hashes of a district's logs, which an independent witness saves to detect
+// tampering. Its methods check no permissions, so that a witness needs no login that the server's operator could
+// revoke. A checkpoint reveals only how many entries and configuration records exist.
 //
-// A Sealer is safe for concurrent use. It makes one seal at a time, so that its anonymous callers together cannot
-// occupy more than one processor. A server should therefore keep one Sealer for all requests.
+// A Checkpointer is safe for concurrent use. It computes one checkpoint at a time, so that anonymous callers cannot
+// occupy more than one processor. A server should therefore share one Checkpointer among all requests.
 type Checkpointer struct {
 	host *core.Engine
-	slot chan struct{} // a semaphore of one slot
+	slot chan struct{} // a semaphore with one slot
 }
 
-// NewCheckpointer returns a Sealer for the store of an engine.
+// NewCheckpointer returns a Checkpointer for the districts in the engine's store.
 func NewCheckpointer(e *engine.Engine) *Checkpointer {
 	return &Checkpointer{core.Unwrap(e), make(chan struct{}, 1)}
 }
 
-// Logs lists the districts that have a seal. That includes districts that have merged into another, because each log
-// continues to be sealed by itself. Logs fails only if the store does.
+// Logs lists the districts that can be passed to [Checkpointer.Checkpoint]. The list includes districts that have been
+// merged into another, because such a district keeps its own logs. Logs fails only if the store cannot be read.
 func (s *Checkpointer) Logs(ctx context.Context) (CheckpointedLogs, error) {
 	all, err := s.host.Store.Directory(ctx)
 	doc := CheckpointedLogs{Districts: []string{}}
@@ -68,15 +74,20 @@ func (s *Checkpointer) Logs(ctx context.Context) (CheckpointedLogs, error) {
 	return doc, errmap.Wrap(err)
 }
 
-// Checkpoint returns the current seal of a district's log and register; see package seal. since has the sizes of an earlier
-// seal, or is zero. If the log or the register was not empty then and has grown since, the response proves that it
-// extends what was sealed. For an audit copy, Seal returns the seal that the original store made for the copy.
+// Checkpoint returns a signed hash of a district's two logs as they are now: the log of journal entries and the
+// configuration log. Package checkpoint defines the format. It returns [errs.ErrNotFound] if the district is unknown.
 //
-// Seal writes nothing. Once [engine.Engine.Run] or [engine.Engine.RunOnce] has caught up, it need not read the whole
-// log. It returns [errs.ErrNotFound] if the district is unknown.
+// The result can include a proof that the logs have only been appended to since an earlier checkpoint. To get it, pass
+// that checkpoint's sizes as the last argument. Otherwise pass the zero value.
+//
+// If the store is a copy that was exported for an auditor, the result is the checkpoint that the original store signed
+// for the copy.
+//
+// Checkpoint writes nothing. It does not need to read the whole log if the background work of [engine.Engine.Run] or
+// [engine.Engine.RunOnce] is up to date.
 func (s *Checkpointer) Checkpoint(ctx context.Context, district string, since CheckpointSizes) (Checkpoint, error) {
-	// Wait for the slot, which keeps anonymous callers from occupying every processor. Unlike a mutex, it lets a caller
-	// who has given up stop waiting.
+	// Compute one checkpoint at a time, so that anonymous callers cannot occupy every processor. Unlike a mutex, the
+	// channel lets a cancelled caller stop waiting.
 	select {
 	case s.slot <- struct{}{}:
 		defer func() { <-s.slot }()

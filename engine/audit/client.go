@@ -10,30 +10,33 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Client audits journals and proves cases for one caller.
+// Client audits journals, and produces proofs of a case's history, on behalf of one caller. Create a Client with [For];
+// the zero value is not usable.
 //
-// A Client has the caller, language, district and time of the [engine.Client] that it was made from, and checks
-// that caller's rights in every method. It is immutable, cheap to make and safe for concurrent use.
-// Only [For] makes a usable Client.
+// A Client takes its caller, language, district and time from the [engine.Client] that it was made from, and every
+// method checks that caller's rights. It is immutable, cheap to make and safe for concurrent use.
 type Client struct{ client *engine.Client }
 
 // For returns a Client that acts for the caller of c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call is one call of a method of [Client]. It exists so that this package can add methods to [core.Call].
+// call holds the state of one call to a [Client] method. It wraps [core.Call] so that this package can define methods
+// on it.
 type call struct{ *core.Call }
 
-// begin starts a call. It checks that the caller is known, but checks no right.
+// begin starts a call to a Client method. It checks that the caller is known, but leaves the permission check to the
+// method.
 func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
 	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err
 }
 
-// Journal yields the entries of a case after a sequence number (0 for all), in order, as they were
-// hashed. They hold commitments in place of personal values. It stops at the first error. A desk that took the case
-// in for another district cannot read them, because an entry may name another case.
+// Journal iterates over a case's journal entries in order, exactly as they were hashed. Personal values therefore
+// appear only as salted hashes. The ref parameter identifies the case. The after parameter is the sequence number of
+// the last entry to skip, or 0 for the whole journal. Iteration stops at the first error.
 //
-// It needs the right [auth.OpCaseShow].
+// It needs the right [auth.OpCaseShow]. A front desk can receive an application on behalf of another district. That
+// does not let the desk read the journal, because entries may name other cases.
 func (c Client) Journal(ctx context.Context, ref string, after int64) iter.Seq2[journal.Entry, error] {
 	return query.Journal(ctx, core.Unwrap(c.client), ref, after)
 }

@@ -1,39 +1,39 @@
-// Package audit checks that the history in a store is intact, and proves it to others. It changes no history.
+// Package audit checks that the history in a store is intact, and produces evidence that others can verify. It is used
+// by auditors' tools, and by servers that offer audits. It never changes any history.
 //
 // The API of this package may change in any release.
 //
 // # Audits
 //
 // An audit replays journals: it re-executes every entry under the rules of its procedure, recomputes the hash chains
-// and the stored state of each case, and names the first discrepancy. A discrepancy is part of the response, not an
+// and the stored state of each case, and reports the first discrepancy. A discrepancy is part of the result, not an
 // error.
 //
-//   - [Client.Audit] audits one case or one district for a caller, while the engine is in use. [For] returns the
-//     [Client].
-//   - [Client.Request] has a district audited in the background, which needs the [Plugin]. [Client.Latest] returns the
-//     progress, and then the result.
+//   - [Client.Audit] audits one case or one district while the engine is in use. [For] returns a [Client].
+//   - [Client.Request] queues an audit of a district, which the [Plugin] runs in the background. [Client.Latest]
+//     returns the progress, and then the result.
 //   - [Replay] audits a whole store, such as a backup, and needs no engine.
-//   - [Client.Journal] yields the entries of a case as they were hashed.
+//   - [Client.Journal] returns the entries of a case exactly as they were hashed.
 //
-// # Seals
+// # Checkpoints
 //
-// A replay shows only that a store agrees with itself. Whoever controls the database could rewrite the history together
-// with its hashes. A seal prevents that from going unnoticed: it is a signed checkpoint of a district's log and
-// register (its configuration history). A witness, who is independent of the operator, fetches seals regularly and
-// keeps them in a [seal.Archive]. Package seal defines their format.
+// A replay shows only that a store is consistent. Whoever controls the database could rewrite the history and compute
+// new hashes. Checkpoints make this detectable. A checkpoint is a signed hash of a district's log of entries and of its
+// configuration log. A witness, who is independent of the server's operator, fetches checkpoints regularly and saves
+// them in a [checkpoint.Archive]. Package checkpoint defines their format.
 //
-//   - A [Sealer] makes seals.
-//   - [Replay] compares a store with the seals of a witness, if its [Options] have them.
+//   - A [Checkpointer] produces checkpoints.
+//   - [Replay] compares a store with the witness's checkpoints if [Options.Checkpoints] is set.
 //
 // # Proofs
 //
-// A proof is a JSON file that shows that the journal of one case is part of a sealed log. It discloses no other case,
-// and only the personal values that were asked for. [Client.Prove] makes a proof, and [VerifyProof] checks it without a
-// store.
+// A proof is a JSON file which shows that a checkpoint covers the journal of one case. It discloses no other case, and
+// includes personal values only on request. [Client.Prove] produces a proof, and [VerifyProof] checks a proof without
+// access to the store.
 //
 // # Errors
 //
-// Each method of Client names the right that it needs; [auth.Rights] says who has it. Besides the errors that it
-// lists, a method returns [errs.ErrUnauthenticated] if the caller is not known, [errs.ErrDenied] if the caller
-// lacks the right, and [errs.ErrUnavailable] if the store cannot be reached.
+// Each method of Client documents the right that it needs, and [auth.Rights] shows who has that right. In addition to
+// the errors that it lists, a method returns [errs.ErrUnauthenticated] if the caller is not known, [errs.ErrDenied] if
+// the caller lacks the right, and [errs.ErrUnavailable] if the store cannot be reached.
 package audit

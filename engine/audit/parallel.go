@@ -9,13 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/internal/replay"
 )
 
-// maxTasks is how many tasks may be unfinished at a time, however many cores there are. It bounds the memory.
+// maxTasks limits the number of audit tasks in progress, however many cores there are, in order to bound memory use.
 const maxTasks = 16
 
-// Run keeps up to two tasks under way for each core, and at most maxTasks, so that a core has work while the other task
-// waits for the store. It returns the first error, in the order of the tasks, and only when no task is running.
+// Run executes the tasks of an audit concurrently. Each task returns a finish function, which Run calls on the caller's
+// goroutine, in task order. If a finish function fails, Run starts no more tasks, waits for the running tasks and
+// returns the error.
+//
+// Up to two tasks run per core, and at most maxTasks in all, so that a core has work while one task waits for the
+// database.
 func (s *storeSource) Run(tasks iter.Seq[replay.Task]) error {
-	// Each task sends the function that finishes it. Those are called here, in the order of the tasks.
 	var pending []chan func() error
 	defer func() {
 		for _, result := range pending {
@@ -49,8 +52,9 @@ func (s *storeSource) Run(tasks iter.Seq[replay.Task]) error {
 	return nil
 }
 
-// runTask runs a task. It leaves a panic to the goroutine of the audit, whose caller may be a server that recovers
-// from it.
+// runTask runs task on a worker goroutine, and returns the task's finish function. If task panics, runTask instead
+// returns a function that repeats the panic. The panic then happens on the goroutine that started the audit, where a
+// server can recover from it.
 func runTask(task replay.Task) (finish func() error) {
 	defer func() {
 		if cause := recover(); cause != nil {

@@ -21,17 +21,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// progressInterval is how often a running audit stores its progress.
+// progressInterval is the minimum time between two saves of a running audit's progress.
 const progressInterval = 5 * time.Second
 
-// Plugin makes an engine run the audits that [Client.Request] asks for, one at a time. Add it to the Plugins of
-// [engine.Config]. If an engine dies during an audit, another starts that audit again once the lease has run out.
+// Plugin runs the audits queued by [Client.Request] in the background, one at a time per engine. To enable it, add it
+// to the Plugins of [engine.Config].
+//
+// If an engine dies during an audit, another engine restarts the audit once the dead engine's lease (its time-limited
+// lock) has expired.
 type Plugin struct{}
 
-// New returns the plugin. Several engines may share it.
+// New returns a Plugin. Several engines may share one Plugin.
 func New() *Plugin { return &Plugin{} }
 
-// Attach implements [engine.Plugin]. It writes nothing, and never fails.
+// Attach implements [engine.Plugin] by registering the background job that runs audits. It writes nothing to the store,
+// and never fails.
 func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	w := &worker{Engine: core.Unwrap(e)}
 	w.AddHooks(plugin.Hooks{RunsAudits: true})
@@ -39,16 +43,19 @@ func (*Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	return nil
 }
 
-// worker runs the audits of one engine.
+// worker runs queued audits in the background for one engine.
 type worker struct {
 	*core.Engine
 	busy sync.Mutex
 }
 
-// runNext runs the oldest queued audit of a district that no other engine is auditing. A district that fails holds up
-// no other. A worker runs one audit at a time, so runNext does nothing while another call is under way.
+// runNext runs the oldest queued audit, skipping districts that another engine is already auditing. The scheduler calls
+// it periodically. The again result is true if an audit was run, so that the scheduler should call runNext again.
+//
+// If one audit returns an error, runNext tries the next audit, and returns all the errors joined. It does nothing if
+// another call to runNext is in progress.
 func (w *worker) runNext(ctx context.Context) (again bool, err error) {
-	// The scheduler may call a job twice at once, because RunOnce can be called while the engine runs.
+	// Two calls can overlap, because a program can call Engine.RunOnce while Engine.Run is active.
 	if !w.busy.TryLock() {
 		return false, nil
 	}
@@ -71,8 +78,8 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 			failures = errors.Join(failures, err)
 			continue
 		}
-		// isDone is false if another engine holds the lease, and the next audit in the queue is then tried. A call ends
-		// after one audit, so that a long queue does not look to the scheduler like a call that hangs.
+		// Stop after one audit, so that the scheduler does not mistake a long queue for a hung job. If isDone is false,
+		// another engine holds the lease, so try the next audit.
 		if isDone {
 			return true, failures
 		}
@@ -80,22 +87,24 @@ func (w *worker) runNext(ctx context.Context) (again bool, err error) {
 	return false, failures
 }
 
-// run takes an audit from the queue to its result. The caller holds the district's lease. An audit that is interrupted
-// by a shutdown, a lost lease or an unavailable store stays in the queue. Any other error of the replay ends it as
-// failed.
+// run performs one queued audit, stores its result and removes it from the queue. The caller must hold the district's
+// audit lease, which keeps other engines from running the same audit.
+//
+// If the audit is interrupted by a shutdown, a lost lease or a database outage, it stays in the queue and run returns
+// the error. If the audit cannot be completed for any other reason, it is stored as AuditFailed.
 func (w *worker) run(ctx context.Context, audited scope) error {
 	job, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, audited.name())
 	if err != nil {
 		return err
 	}
-	if !found { // another engine has finished it meanwhile
+	if !found { // another engine has finished the audit in the meantime
 		return nil
 	}
 
 	verdict, err := w.replay(ctx, &job)
-	// An interruption is tested first, because the replay's error may only be its consequence. Like an outage it is
-	// temporary, so the job stays queued. Another error would probably recur at every poll, so it ends the job. An
-	// outage has two errors: the store's own from the replay, and the engine's from preparing the source.
+	// An interruption or a database outage is temporary, so the job stays queued. Check for an interruption first,
+	// because it may be the cause of err. An outage can come from the store or from the engine, which use different
+	// errors. Any other error would probably recur on every retry, so the job fails.
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
@@ -113,7 +122,9 @@ func (w *worker) run(ctx context.Context, audited scope) error {
 	return w.save(ctx, &job, kv.AuditQueue.Deletion(audited.name()), kv.AuditResult.JSON(audited.name(), job))
 }
 
-// save writes items on behalf of a job, unless another request has replaced that job after a restore or a merger.
+// save writes the progress or the result of a background audit to the store, as the given items. It writes nothing if
+// the job is no longer in the queue. After a database restore or a merger of districts, a new request can replace a job
+// that is still running. The old job must then not overwrite the new one.
 func (w *worker) save(ctx context.Context, job *storedJob, items ...store.Item) error {
 	queued, found, err := kv.Get[storedJob](ctx, w.Store, kv.AuditQueue, kv.WholeStore, job.Scope.name())
 	if err != nil {
@@ -125,8 +136,8 @@ func (w *worker) save(ctx context.Context, job *storedJob, items ...store.Item) 
 	return kv.Write(ctx, w.Store, kv.WholeStore, items...)
 }
 
-// replay audits a job's district from the beginning, and keeps the job's progress up to date. A panic becomes an error,
-// because the job would otherwise bring down each server in turn.
+// replay audits the job's district from the beginning, and periodically saves the progress in job and in the queue. It
+// converts a panic into an error, because otherwise the job would stay queued and crash each server in turn.
 func (w *worker) replay(ctx context.Context, job *storedJob) (_ auditview.Audit, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -140,9 +151,11 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ auditview.Audit,
 			return
 		}
 		savedAt = time.Now()
-		// The audit counts steps, and a job counts entries. storeSource.Progress never reports a total of 0.
+		// The audit reports steps, but the job counts journal entries, so scale the value. The divisor is never 0; see
+		// storeSource.Progress.
 		job.Done = job.Total * done / of
-		_ = w.save(ctx, job, kv.AuditQueue.JSON(job.Scope.name(), job)) // the audit can go on without showing progress
+		// Ignore the error, because the progress is only for display.
+		_ = w.save(ctx, job, kv.AuditQueue.JSON(job.Scope.name(), job))
 	}
 	source, err := job.Scope.source(ctx, w.Source)
 	if err != nil {
@@ -150,7 +163,7 @@ func (w *worker) replay(ctx context.Context, job *storedJob) (_ auditview.Audit,
 	}
 	source.progress = report
 
-	// A job that was interrupted still has the total of its earlier run, so the entries are counted afresh.
+	// Reset Total, because an interrupted job still has the total from its previous run.
 	job.State = AuditRunning
 	job.Total = 0
 	for _, d := range source.live {

@@ -14,38 +14,41 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
-// AuditJob is an audit of a district that runs in the background.
+// AuditJob describes the progress and the result of a district audit that runs in the background.
 type AuditJob struct {
-	// State says how far the audit has come.
+	// State is the stage that the audit has reached.
 	State AuditState `json:"state"`
-	// RequestedAt is when the audit was requested. It covers at least the entries made before then.
+	// RequestedAt is when the audit was requested. The audit covers at least the entries written before that time.
 	RequestedAt time.Time `json:"requested_at"`
-	// Done is the progress, in entries. It returns to 0 if the audit is interrupted and starts again.
+	// Done is the progress so far, measured in journal entries. It returns to 0 if the audit is interrupted and
+	// restarts.
 	Done int64 `json:"done"`
-	// Total is the number of entries to audit. It is 0 while the audit is queued, and the result's count once it is done.
+	// Total is the number of entries to audit. It is 0 while the audit is queued. Once the audit is done, it equals the
+	// number of entries in the result.
 	Total int64 `json:"total"`
-	// Audit is the result. It is null unless the state is "done".
+	// Audit is the result. It is null unless State is "done".
 	Audit *auditview.Audit `json:"audit"`
 }
 
-// AuditState says how far an [AuditJob] has come.
+// AuditState is the stage that a background audit has reached.
 type AuditState string
 
-// The states of an audit.
+// The states of a background audit.
 const (
-	AuditQueued  AuditState = "queued"  // no server has started it yet
-	AuditRunning AuditState = "running" // a server has started it
-	AuditDone    AuditState = "done"    // it has a result, which may be a discrepancy
-	AuditFailed  AuditState = "failed"  // it could not be completed; the server log says why
+	AuditQueued  AuditState = "queued"  // no server has started the audit yet
+	AuditRunning AuditState = "running" // a server has started the audit
+	AuditDone    AuditState = "done"    // the audit has a result, which may report a discrepancy
+	AuditFailed  AuditState = "failed"  // the audit could not be completed; the server log says why
 )
 
-// Request asks for an audit of the client's district in the background, and returns at once. The audit is that of
-// [Client.Audit], and [Client.Latest] reports on it. While the audit that Latest reports to this caller is queued or
-// running, Request returns that one.
+// Request queues an audit of the client's district, and returns immediately. The audit runs in the background and makes
+// the same checks as [Client.Audit]. Call [Client.Latest] for its progress and result. If Latest would report a queued
+// or running audit, Request returns that audit instead of queuing another.
 //
-// It needs the right [auth.OpAudit]. It returns [errs.ErrInvalid] if the engine lacks the [Plugin].
+// It needs the right [auth.OpAudit]. It returns [errs.ErrInvalid] if the engine was configured without the [Plugin].
 func (c Client) Request(ctx context.Context) (AuditJob, error) {
-	// The request queues a job and adds nothing to a log or register, so it need not wait for a trusted system clock.
+	// Queuing a job adds no dated entry or configuration record, so allow it even while the system clock is not
+	// trusted.
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return AuditJob{}, err
@@ -54,7 +57,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	if err != nil {
 		return AuditJob{}, err
 	}
-	// Without the plugin, this engine would leave the job in the queue.
+	// Without the plugin, this engine would never run the job.
 	if !call.Hooks.RunsAudits() {
 		return AuditJob{}, errs.New(errs.ErrInvalid, "this server runs no audits in the background")
 	}
@@ -63,7 +66,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	if err != nil {
 		return AuditJob{}, errmap.Wrap(err)
 	}
-	if found { // a second request joins the audit under way, instead of replacing it and resetting its progress
+	if found { // keep the existing job, so that a second request does not reset its progress
 		return queued.AuditJob, nil
 	}
 
@@ -83,12 +86,14 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	return job.AuditJob, nil
 }
 
-// Latest returns the progress or the result of the audit that was last requested for the client's district. The audits
-// of auditors tell of confidential cases, so auditors share one latest audit, and all other callers share another.
-// The stored result is a convenience, not evidence: no seal covers it.
+// Latest returns the progress or the result of the most recent audit that [Client.Request] queued for the client's
+// district. The stored result is a convenience, not evidence, because nothing protects it from tampering.
 //
-// It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if no audit has been requested since the
-// district was last restored or merged.
+// Audits that auditors request include information about confidential cases, so they are kept separately. An auditor
+// sees the latest of those audits. Any other caller sees the latest audit that a non-auditor requested.
+//
+// It needs the right [auth.OpAudit]. It returns [errs.ErrNotFound] if no audit has been requested since the district
+// was last restored or merged.
 func (c Client) Latest(ctx context.Context) (AuditJob, error) {
 	ctx, call, err := c.begin(ctx, core.Present)
 	if err != nil {
@@ -99,7 +104,7 @@ func (c Client) Latest(ctx context.Context) (AuditJob, error) {
 		return AuditJob{}, err
 	}
 
-	// Read the tables in the order in which a job passes through them, so that one that ends meanwhile is not missed.
+	// Read the queue before the results, so that a job that finishes between the two reads is not missed.
 	for _, table := range []kv.Table{kv.AuditQueue, kv.AuditResult} {
 		job, found, err := readJob(ctx, call.Districts, table, scope)
 		if err != nil {
@@ -112,13 +117,14 @@ func (c Client) Latest(ctx context.Context) (AuditJob, error) {
 	return AuditJob{}, errs.New(errs.ErrNotFound, "no audit of this district has been requested")
 }
 
-// scope says which district is audited, and for whom.
+// scope says which district an audit covers, and whether the audit is for auditors. Only an audit for auditors reports
+// on confidential cases.
 type scope struct {
 	District    string
 	ForAuditors bool
 }
 
-// name returns the name of the scope's items.
+// name returns the key under which the background audit for s is stored, such as "borough" or "borough/auditors".
 func (s scope) name() string {
 	if s.ForAuditors {
 		return s.District + "/auditors"
@@ -126,7 +132,8 @@ func (s scope) name() string {
 	return s.District
 }
 
-// scope checks that the caller may audit the client's district, and returns the scope of that audit.
+// scope checks that the caller may audit the client's district. It returns that district, and whether the caller is an
+// auditor and so may see information about confidential cases.
 func (c *call) scope(ctx context.Context) (scope, error) {
 	district, err := c.Rights.DistrictFor(ctx, auth.OpAudit)
 	if err != nil {
@@ -136,16 +143,19 @@ func (c *call) scope(ctx context.Context) (scope, error) {
 	return scope{District: district, ForAuditors: reach != auth.ReachNothing}, err
 }
 
-// storedJob is an item of [kv.AuditQueue] or [kv.AuditResult].
+// storedJob is the stored form of a background audit. It is kept in [kv.AuditQueue] until the audit ends, and then in
+// [kv.AuditResult].
 type storedJob struct {
 	AuditJob
 	Scope scope
-	// Epochs are those of the audited logs at the time of the request.
+	// Epochs identifies the generation of each audited district's data at the time of the request; see readEpochs. If
+	// the current values differ, the district has been restored or merged, and the job is obsolete.
 	Epochs map[string]string
 }
 
-// readJob returns the job that a table has for a scope. A job from before a restore or a merger concerns another
-// history, and is not found.
+// readJob reads the background audit for s from table, which is kv.AuditQueue or kv.AuditResult, and reports whether it
+// was found. An audit that was requested before the district was last restored or merged is reported as not found,
+// because it describes a different history.
 func readJob(ctx context.Context, svc *districts.Service, table kv.Table, s scope) (storedJob, bool, error) {
 	job, found, err := kv.Get[storedJob](ctx, svc.Store, table, kv.WholeStore, s.name())
 	if err != nil {
@@ -165,7 +175,11 @@ func readJob(ctx context.Context, svc *districts.Service, table kv.Table, s scop
 	return job, true, nil
 }
 
-// readEpochs returns the id of the current epoch of each log in a district's lineage.
+// readEpochs returns the current epoch ID of a district, and of each district that was merged into it, keyed by
+// district ID. An epoch is a generation of the database; each restore begins a new one.
+//
+// The result is saved when an audit is requested. If a later result differs, there has been a restore or a merger, and
+// the audit is obsolete.
 func readEpochs(ctx context.Context, svc *districts.Service, district string) (map[string]string, error) {
 	logs, err := svc.Logs(ctx, district)
 	if err != nil {

@@ -36,31 +36,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// storeSource implements the source of package replay over a store, for one audit. It holds the context, because
-// package replay is pure and takes none.
+// storeSource implements [replay.Source]: it supplies the data for one audit from a store. It holds a context because
+// package replay does no I/O of its own, and so passes no context.
 type storeSource struct {
 	ctx   context.Context
 	store store.Store
-	node  *node.Node // over store
-	// The next four are described by [Options], and may be zero.
+	node  *node.Node // reads from the same store
+	// attachments, calendars, period and progress are optional, and have the same meaning as in [Options].
 	attachments store.Attachments
 	calendars   func(name string) (*calendar.Calendar, error)
 	period      view.Period
 	progress    func(done, of int64)
-	// live has the districts to audit while others write, with their positions at the start of the audit. It is nil if
-	// nobody writes to the store.
+	// live is set if the store may be written to during the audit. It lists the districts to audit, with the lengths of
+	// their logs when the audit began; anything later is ignored. If live is nil, the whole store is audited.
 	live []store.District
-	// before, if set, is where a store stood when an audit began that assumes that nobody writes to it.
+	// before, if not nil, holds the store's log positions at the start of an audit that assumes that there are no
+	// concurrent writes. WillRepeat uses it to detect such writes.
 	before *storeProgress
-	// machines, if set, supplies the procedures that the engine has compiled already.
+	// machines, if not nil, supplies the procedures that the engine has already compiled.
 	machines *catalogue.Machines
-	// hidesConfidential is set if the caller is no auditor.
+	// hidesConfidential keeps confidential cases out of the audit's report. It is set if the caller is not an auditor.
 	hidesConfidential bool
-	// otherConfigLogs has, by district, the function that reads its register for OtherConfigLog.
+	// otherConfigLogs is the cache of OtherConfigLog. It maps a district ID to a func() *configlog.State.
 	otherConfigLogs sync.Map
 }
 
-// newSource returns a source for the given logs, up to where they end now.
+// newSource returns the data source for auditing some districts of a running engine. The logs parameter lists the
+// district IDs. The source ignores entries and configuration records that are written after newSource returns.
 func newSource(ctx context.Context, from *snapshot.Source, logs []string) (*storeSource, error) {
 	all, err := from.Store.Districts(ctx)
 	if err != nil {
@@ -77,7 +79,8 @@ func newSource(ctx context.Context, from *snapshot.Source, logs []string) (*stor
 	}, nil
 }
 
-// source returns a source for the lineage of the scope's district.
+// source returns the data source for auditing s.District and the districts that were merged into it. Unless
+// s.ForAuditors is set, the audit's report leaves out confidential cases.
 func (s scope) source(ctx context.Context, from *snapshot.Source) (*storeSource, error) {
 	logs, err := from.Districts.Logs(ctx, s.District)
 	if err != nil {
@@ -92,7 +95,8 @@ func (s scope) source(ctx context.Context, from *snapshot.Source) (*storeSource,
 	return source, nil
 }
 
-// takeUntil ends a sequence before the first element for which isPast returns true. Errors are passed on.
+// takeUntil returns an iterator that yields the elements of all, and stops before the first element for which isPast
+// returns true. Errors are yielded without calling isPast.
 func takeUntil[T any](all iter.Seq2[T, error], isPast func(T) bool) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for v, err := range all {
@@ -117,7 +121,9 @@ func (s *storeSource) Districts() ([]store.District, error) {
 	return s.store.Districts(s.ctx)
 }
 
-// end returns the positions at which the audit of a district stops.
+// end returns the positions at which the audit stops reading a district's two logs: the log of journal entries and the
+// configuration log. If the store is in use, these are the lengths of the logs when the audit began, so that later
+// writes are ignored. For a district that is not in s.live, the result sets no limit.
 func (s *storeSource) end(district string) store.District {
 	if i := slices.IndexFunc(s.live, func(d store.District) bool { return d.Name == district }); i >= 0 {
 		return s.live[i]
@@ -130,7 +136,8 @@ func (s *storeSource) ConfigLog(district string) iter.Seq2[store.ConfigLogRecord
 	return takeUntil(s.store.ConfigLog(s.ctx, district, 0), func(r store.ConfigLogRecord) bool { return r.Position > end })
 }
 
-// OtherConfigLog reads each register once, because many cases may name the same district.
+// OtherConfigLog returns the configuration of another district that an audited case refers to, or nil if it cannot be
+// read. The result is cached, because many cases may refer to the same district.
 func (s *storeSource) OtherConfigLog(district string) *configlog.State {
 	read := sync.OnceValue(func() *configlog.State {
 		state, err := s.node.ConfigLogs.Refresh(s.ctx, district)
@@ -155,8 +162,12 @@ func (s *storeSource) Journal(key store.Key) iter.Seq2[store.Record, error] {
 	return takeUntil(journal, func(r store.Record) bool { return r.Position > end })
 }
 
-// Read returns what is stored of some cases of one district. rows must not be empty. The journals are read last, so
-// that they show every move that may have changed the rest.
+// Read loads the stored data of some cases for the audit to check: their journals, and their Dependents (such as
+// personal values and cached summaries). Each element of rows is the database row of one case. There must be at least
+// one, and all must be in the same district.
+//
+// A case may be written to while it is being read. The journals are read last, so any write that has changed a case's
+// other data also shows in its journal.
 func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 	district := rows[0].District
 	ids := make([]uuid.UUID, len(rows))
@@ -173,12 +184,12 @@ func (s *storeSource) Read(rows []store.Row) ([]replay.StoredCase, error) {
 		return nil, err
 	}
 
-	// Cut off the entries that were written after the audit began. The row and dependents of such a case may be newer
-	// than what is left, and HasMovedOn keeps the audit from reporting that as a discrepancy.
+	// Drop the entries that were written after the audit began. The other data of such a case may be newer than the
+	// remaining entries, so set HasMovedOn to keep the audit from reporting a discrepancy.
 	end := s.end(district).Log
 	all := make([]replay.StoredCase, len(rows))
 	for i := range loaded {
-		// One damaged case fails the whole read. The audit then halves the page until it can name that case.
+		// Fail the whole read if one case is corrupt. The audit then reads ever smaller batches to find that case.
 		if loaded[i].Damage != nil {
 			return nil, loaded[i].Damage
 		}
@@ -209,7 +220,7 @@ func (s *storeSource) Summarised(district string) (c replay.Summarised, err erro
 }
 
 func (s *storeSource) CountSummaries(district string) (n int64, err error) {
-	// Only the total matters, so count as of a time by which nothing was late.
+	// The time affects only which cases count as late, not the total, so use a time at which nothing was late.
 	counts, err := s.store.Count(s.ctx, []string{district}, districts.VirtualEpoch, store.Grouping{Found: true})
 	for _, c := range counts[district] {
 		n += c.Cases
@@ -244,7 +255,10 @@ func (s *storeSource) HidesConfidential() bool { return s.hidesConfidential }
 
 func (s *storeSource) IsLive() bool { return s.live != nil }
 
-// WillRepeat reports whether somebody has written to the store unexpectedly, so that [Replay] will audit it again.
+// WillRepeat reports whether [Replay] will discard this audit and run it again. Replay first assumes that nobody is
+// writing to the store. If somebody does write, the audit may find a false discrepancy, and must be repeated.
+//
+// The audit calls WillRepeat when it finds its first discrepancy, so that it can stop early.
 func (s *storeSource) WillRepeat() bool {
 	if s.before == nil || s.IsLive() {
 		return false
@@ -260,13 +274,13 @@ func (s *storeSource) Secret(district string) ([]byte, error) { return s.store.S
 
 func (s *storeSource) SharedCalendar(name string) (cal *calendar.Calendar) {
 	if s.calendars != nil {
-		cal, _ = s.calendars(name) // a district may have brought its own calendar
+		cal, _ = s.calendars(name) // an unknown name is not an error, because a district may have its own calendar
 	}
 	return cal
 }
 
 func (s *storeSource) ShippedIndicatorSet(name string) *finding.IndicatorSet {
-	f, _ := shipped.IndicatorSet(name) // the audit asks only for embedded ones, which cannot fail
+	f, _ := shipped.IndicatorSet(name) // the audit asks only for embedded indicator sets, so this cannot fail
 	return f
 }
 
@@ -311,7 +325,7 @@ func (s *storeSource) AttachmentDigest(commitment journal.Commitment) (digest []
 	}
 
 	sum := sha256.New()
-	// io.Copy would allocate 32 KB for each file, however small it is.
+	// Size the buffer to the file, because io.Copy would allocate 32 KB even for a tiny file.
 	buffer := make([]byte, min(max(file.Size, 1<<10), 32<<10))
 	_, err = io.CopyBuffer(sum, file, buffer)
 	return sum.Sum(nil), errors.Join(err, file.Close())
@@ -332,7 +346,8 @@ func (s *storeSource) CheckStorage() error {
 	return nil
 }
 
-// Check runs the store's own integrity check, if the store has one and nobody writes to it.
+// Check runs the database's own integrity check, if the store implements store.Checker. It does so only for an audit of
+// a whole store that is not in use, and otherwise returns nil.
 func (s *storeSource) Check() error {
 	if c, ok := s.store.(store.Checker); ok && s.live == nil {
 		return c.Check(s.ctx)

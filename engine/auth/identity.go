@@ -2,13 +2,14 @@ package auth
 
 import "github.com/motcua/motcua/engine/journal"
 
-// PublicPages is the name of the service as which the server's own public pages act. No token can take it, because the
-// name of a token's service has no dot. This service opens cases only in the districts that set apply_online.
+// PublicPages is the service name that the server's built-in pages for applicants use, just as an external portal has a
+// service name. No API token can claim this name, because a token's service name cannot contain a dot. The built-in
+// pages can open cases only in districts that set apply_online.
 const PublicPages = "motcua.public"
 
-// The values of view.Identity.Channel, the entry point through which a command came.
+// Values of view.Identity.Channel, which records how a command reached the engine.
 const (
-	SignedIn    = journal.ChannelSignIn      // a person, at a page of the server
-	WithToken   = journal.ChannelToken       // a program, on behalf of a person
-	CommandLine = journal.ChannelCommandLine // anybody who can open the database
+	SignedIn    = journal.ChannelSignIn      // from a person who is signed in to the server's web pages
+	WithToken   = journal.ChannelToken       // from a program that uses an API token
+	CommandLine = journal.ChannelCommandLine // from the command line, by anybody who can open the database
 )

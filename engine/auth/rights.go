@@ -6,10 +6,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Operation is something that a caller may or may not do.
+// Operation names an action that requires permission, such as listing cases.
 type Operation string
 
-// The operations.
+// The operations that require permission. [Rights] describes each operation, and says who may perform it.
 const (
 	OpProcedureShow      Operation = "procedure.show"
 	OpProcedureLint      Operation = "procedure.lint"
@@ -45,54 +45,61 @@ const (
 	OpNotificationChoose Operation = "notification.choose"
 )
 
-// opsForServices is the most that a service may do, which it may when it acts for an officer.
+// opsForServices lists every operation that a service (an external program with its own API token) can ever be allowed.
+// A service gets all of them only when it acts for an officer.
 var opsForServices = []Operation{
 	OpProcedureShow, OpCaseList, OpCaseShow, OpCasePersonal, OpCaseOpen, OpCaseDo,
 	OpDistrictList, OpDistrictShow, OpWorkList,
 }
 
-// IsOpenToServices reports whether a service can have the right to an operation.
+// IsOpenToServices reports whether a service (an external program with its own API token) can ever be allowed to
+// perform op.
 func IsOpenToServices(op Operation) bool { return slices.Contains(opsForServices, op) }
 
-// Reach is the scope of a right. Reaches are ordered from the narrowest to the widest.
+// Reach says to whose data a permission applies, such as the officer's own work or the whole district. The values are
+// ordered from the narrowest to the widest.
 type Reach uint8
 
-// The reaches.
+// The values of Reach.
 const (
-	ReachNothing      Reach = iota
-	ReachOwn                // the officer's own work and tokens
-	ReachUnits              // cases that their units hold or held; for a head, also those and the officers of units below
-	ReachDistrict           // the whole district in which they have the post
-	ReachAllDistricts       // affects all districts, so it requires the post in each
-	ReachAsProcedure        // in their district, as far as the case's procedure allows
-	ReachEverywhere         // does not depend on a district
+	ReachNothing Reach = iota
+	ReachOwn           // the officer's own work and tokens
+	// ReachUnits covers the cases that are or were assigned to the officer's units. For a head, it also covers the
+	// cases and the officers of the units below.
+	ReachUnits
+	ReachDistrict     // the whole district in which the officer has the post
+	ReachAllDistricts // the operation affects all districts, so the officer needs the post in every district
+	ReachAsProcedure  // the officer's district, as far as the case's procedure allows
+	ReachEverywhere   // any district, even one in which the officer has no post
 )
 
-// String returns the name of the reach in responses.
+// String returns the name that API responses use for r, such as "own" or "district".
 func (r Reach) String() string {
 	return [...]string{"none", "own", "units", "district", "districts", "procedure", "everywhere"}[r]
 }
 
-// Right gives the reach of one operation for each kind of post: working officers, heads of
-// units, and holders of the roles "auditor" and "administrator". Someone with several posts
-// gets the widest of their reaches.
+// Right is one row of the permission table, [Rights]. It says whose data an operation may be applied to. There is one
+// [Reach] for each kind of post (job): ordinary officer, head of a unit, auditor and administrator. Somebody with
+// several posts gets the widest of their reaches.
 type Right struct {
 	Operation Operation
 	Title     i18n.Text
 	Officer   Reach
 	Head      Reach
 	Auditor   Reach
-	// Administrators maintain the register and manage access. They see no cases. In a member of a province, its own
-	// administrators can neither adopt nor migrate.
+	// Administrator is for the people who maintain a district's configuration and manage access. They cannot see cases.
+	// If a district shares its province's configuration, the province chooses the procedure versions. The district's
+	// own administrators can then neither adopt procedures nor migrate cases.
 	Administrator Reach
 }
 
-// Rights is the complete table of permissions. In a district where they have no post, an officer
-// may perform only the operations with ReachEverywhere. A service has only a part of these rights. A desk that
-// receives for another district has no post there; Client.OpenCase in package engine says what it may do.
+// Rights is the complete table of permissions. Each row gives an operation, its title, and how far the permission
+// extends for an officer, a head of a unit, an auditor and an administrator, in that order. Every permission check
+// reads this table, so it must not be modified.
 //
-// Every check reads this table, so it must not be changed. The columns after the title are the reaches of an officer,
-// a head, an auditor and an administrator.
+// In a district where an officer has no post, the officer may perform only the operations marked ReachEverywhere. The
+// exception is a front desk that receives applications for another district; see Client.OpenCase in package engine. An
+// external program with its own token has only some of these rights; see [IsOpenToServices].
 var Rights = []Right{
 	{OpProcedureShow, i18n.T("See procedures, their versions, and where they run"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},
 	{OpProcedureLint, i18n.T("Check a procedure file"), ReachEverywhere, ReachEverywhere, ReachEverywhere, ReachEverywhere},

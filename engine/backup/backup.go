@@ -21,44 +21,55 @@ import (
 // Options selects what [Write] and [Restore] copy. The zero value copies the whole store, without attachments.
 type Options = store.BackupOptions
 
-// Result describes a finished copy.
+// Result describes a finished backup or restore.
 type Result struct {
 	store.BackupResult
-	// Damaged has the cases that [Write] has copied although their row, an entry or a personal value is lost or altered.
+	// Damaged lists the cases that were copied although their database row, a journal entry or a personal value was
+	// lost or altered.
 	Damaged []view.DamagedCase
-	// ExternalCases is how many external cases a restore has left behind in a backup of 0.4.0.
+	// ExternalCases is the number of external cases (cases listed from other systems) that [Restore] skipped. Only a
+	// backup made by version 0.4.0 contains them.
 	ExternalCases int
 }
 
-// Write copies the engine's store into to, which must be empty and may be of another kind. The copy has the journals,
-// registers and procedures and, unless opts.ForAudit is set, the personal values, logins and secrets. It shows one
-// point in time, although other writers continue meanwhile and are not blocked.
+// Write makes a backup by copying the engine's store into another store. The destination must be empty, and may be a
+// different kind of database. The backup shows one point in time, and does not block other writers. It contains the
+// journals, configuration logs and procedures. A full backup also contains the personal data, logins and secrets. Set
+// opts.ForAudit to omit those, and so make an audit copy.
 //
-// A copy in a [store.CopyMarker], such as SQLite, answers as of that time while it is only read. An engine that writes
-// to a full copy begins an epoch and continues from there. The copy can therefore replace a lost store, or be passed to
-// [Restore]. A copy of an audit copy is an audit copy too. An interrupted copy is useless; sqlite.WriteAtomically
-// writes a file that is either complete or absent.
+// An interrupted backup is useless, so use sqlite.WriteAtomically to get a file that is either complete or absent.
 //
-// A damaged case is copied as it is, and named in Result.Damaged. A lost entry gets a placeholder, and a lost row is
-// rebuilt from the journal. Damage that cannot be traced to a case fails the copy with [errs.ErrCorrupt]. Either way,
-// the engine's background work raises the alert "damage". A case that lacks a personal value without an erasure is
-// named in Result.Damaged too, but raises no alert, because it can still be worked on.
+// A full backup can be passed to [Restore], or used directly in place of a lost store. In both cases the engine records
+// that recent work may have been lost; see "Epochs" in the package documentation. If the destination is a
+// [store.CopyMarker], such as SQLite, its clock stands still at the time of the backup until an engine writes to it.
 //
-// opts.Leave transfers a district to another database. The district is read-only in the copy until the copy is
-// restored. It becomes read-only in the engine's store before the copying begins, and stays so if the copying fails. In
-// that case, call Write again. To reopen the district in the engine's store, call [BeginEpoch] or restore the copy
-// there.
+// # Damaged cases
+//
+// Damaged cases are copied as they are, and listed in Result.Damaged. A lost entry is replaced by a placeholder, and a
+// lost database row is rebuilt from the journal. If damage cannot be traced to a case, Write fails with
+// [errs.ErrCorrupt]. Any damage raises the operator's alert "damage", except a lost personal value, which does not stop
+// officers from working on the case.
+//
+// # Relocating a district
+//
+// Set opts.Leave to move a district to another database. The district becomes read-only in the engine's store before
+// copying begins. If copying fails, it stays read-only, and Write must be called again. The district is also read-only
+// in the backup, until the backup is restored. To cancel the relocation, call [BeginEpoch] or restore the backup into
+// the engine's store.
+//
+// # Errors
 //
 // The errors of Write include
 //
 //   - [errs.ErrNotFound] if opts.District is unknown;
-//   - [errs.ErrInvalid] if to has a district, or if opts.Leave is set without a district or for an audit copy;
-//   - [errs.ErrInvalid] if one of the two stores has a virtual clock, and the other a real one;
-//   - [errs.ErrInvalid] for an audit copy if to is not a [store.CopyMarker];
-//   - [errs.ErrConflict] if opts.Leave is set while an open request or an undelivered answer ties the district to
-//     one that stays behind;
-//   - [errs.ErrUnavailable], before it copies anything, if attachments are to be copied and the engine's attachments
-//     lack a mark that admin.MarkAttachments has recorded in the store.
+//   - [errs.ErrInvalid] if the destination already has a district;
+//   - [errs.ErrInvalid] if opts.Leave is set without a district, or for an audit copy;
+//   - [errs.ErrInvalid] if one store has a virtual (simulated) clock and the other has a real clock;
+//   - [errs.ErrInvalid] for an audit copy if the destination is not a [store.CopyMarker];
+//   - [errs.ErrConflict] if a leaving district has unfinished work with a district that stays, such as an open request
+//     or an undelivered answer;
+//   - [errs.ErrUnavailable], before anything is copied, if the attachments seem to be read from the wrong place; see
+//     admin.MarkAttachments.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
 	host := core.Unwrap(e)
 	source, err := storecopy.CopyInfo(ctx, host.Store)
@@ -66,16 +77,16 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		return Result{}, errmap.Wrap(err)
 	}
 
-	// An audit copy lacks what a full backup would need.
+	// A copy of an audit copy is an audit copy too, because the personal data and secrets are already missing.
 	if source.ForAudit {
 		opts.ForAudit = true
 	}
-	// A transfer moves one district, which must be able to work from the copy. An audit copy cannot be restored.
+	// A relocation moves one district, which must then be able to work from the copy. An audit copy cannot be restored.
 	if opts.Leave && (opts.ForAudit || opts.District == "") {
 		return Result{}, errs.New(errs.ErrInvalid, "to relocate a district, name the district and make a full backup, not an audit copy")
 	}
 
-	// Only its mark keeps an audit copy from being restored as a backup.
+	// An audit copy must be marked as such, because nothing else keeps it from being restored as a backup.
 	if _, canBeMarked := to.(store.CopyMarker); opts.ForAudit && !canBeMarked {
 		return Result{}, errs.New(errs.ErrInvalid, "this kind of store cannot be marked as an audit copy").
 			WithHint("write the audit copy to a SQLite file")
@@ -96,8 +107,8 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		return Result{}, err
 	}
 
-	// In the wrong folder, every attachment would seem to be missing, and the copy would be made without them. Only
-	// marked attachments can tell the right folder, and an audit copy takes no attachments.
+	// Check that the attachments are read from the right folder. Otherwise every attachment would seem to be missing,
+	// and the backup would be made without them. The check is possible only if the folder has been marked.
 	copiesAttachments := opts.Attachments != nil && !opts.ForAudit
 	if marked, ok := host.Config.Attachments.(*attachment.Marked); ok && copiesAttachments {
 		if err := marked.CheckForCopy(ctx); err != nil {
@@ -108,7 +119,8 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	copied, damaged, err := storecopy.Backup(ctx, host.Node, to, logs, opts)
 	result := Result{BackupResult: copied}
 	if errors.Is(err, store.ErrCorrupt) {
-		// The copy stops where the damage shows, which may be in another case. This search is only for the alert.
+		// Copying stopped where the damage was noticed, which may not be in the damaged case. Search for the damaged
+		// cases, only to raise the alert.
 		damaged, _ = storecopy.FindDamaged(ctx, host.Store, logs)
 		_, _ = storecopy.NoteDamaged(ctx, host.Node, host.Store, damaged)
 	}
@@ -120,11 +132,13 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 	return result, copyError(err)
 }
 
-// checkDestinationClock refuses a destination with the other kind of clock, in which the copy would fail its audit.
-// source is the mark of the engine's store as a copy.
+// checkDestinationClock returns ErrInvalid unless the destination of a backup has the same kind of clock as the
+// engine's store: real or virtual (simulated). With the wrong kind, the backup would fail an audit.
+//
+// The source parameter describes the engine's store if that store is itself a backup. Otherwise source.At is zero.
 func checkDestinationClock(ctx context.Context, host *core.Engine, source store.Copy, to store.Store) error {
 	needsVirtual := host.Districts.IsVirtual
-	if !source.At.IsZero() { // the clock of a backup stands still, whichever kind its original has
+	if !source.At.IsZero() { // a backup's clock is frozen, so use the kind of clock that its original had
 		needsVirtual = source.Virtual
 	}
 	_, isVirtual, err := to.Now(ctx)
@@ -144,7 +158,11 @@ func checkDestinationClock(ctx context.Context, host *core.Engine, source store.
 	}
 }
 
-// checkNoExternalCases refuses a database of 0.4.0 that has been opened only for reading, and so still has them.
+// checkNoExternalCases keeps a backup from silently omitting old data. Version 0.4.0 stored lists of external cases,
+// which are cases handled in other systems. Backups no longer include those lists, so it returns ErrInvalid if the
+// store still has any.
+//
+// Upgrading a database removes the lists, but a database that is opened read-only is not upgraded.
 func checkNoExternalCases(ctx context.Context, s store.Store, district string) error {
 	lists, err := kv.List.Items(ctx, s, district)
 	if err != nil {
@@ -157,17 +175,19 @@ func checkNoExternalCases(ctx context.Context, s store.Store, district string) e
 		store.CountExternalCases(lists)).WithHint("make the backup with motcua 0.4.0, or upgrade the database first")
 }
 
-// Verify reads the backup in s, and returns [errs.ErrCorrupt] if it differs from what [Write] reported as written.
+// Verify checks a backup by reading it back. Pass the store that [Write] wrote to, and the result that Write returned.
+// Verify returns [errs.ErrCorrupt] if the store's contents do not match that result.
 func Verify(ctx context.Context, s store.Store, written Result) error {
 	return copyError(storecopy.Verify(ctx, s, written.BackupResult))
 }
 
-// IsOwn reports whether s is a full backup of the engine's database, or of some of its districts. Call it before
-// you delete or replace a backup, because the name of a file does not say which database it came from.
+// IsOwn reports whether s is a backup of the engine's own database, or of some of its districts. Call it before you
+// delete or overwrite a backup, because a file's name does not prove which database it came from. It returns false for
+// an audit copy, and for a store without districts.
 //
-// A database is identified by the random secret that each district gets when it is created, and that every full backup
-// has. A restored database therefore owns the backups of its original. The original does not own those of a restored
-// copy, because they have an epoch that it lacks. Nobody owns an audit copy, or a store without districts.
+// IsOwn compares the random secret that each district gets when it is created. A restore keeps those secrets. If
+// database B was restored from a backup of database A, then B counts that backup as its own. But A does not count B's
+// later backups as its own, because they record a restore that A has not seen.
 func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 	host := core.Unwrap(e)
 	districts, err := s.Districts(ctx)
@@ -187,7 +207,11 @@ func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 	return len(districts) > 0, nil
 }
 
-// isOwnDistrict is [IsOwn] for one district of a backup.
+// isOwnDistrict reports whether a district in a backup came from the engine's own database. Each district gets a random
+// secret when it is created, so the secret must be the same in both stores.
+//
+// A database that was restored elsewhere has that secret too. However, each restore adds a record, called an epoch, to
+// the district's configuration log. So if the backup has such records, the engine's store must have the latest of them.
 func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, district string) (bool, error) {
 	ownSecret, ownErr := host.Store.Secret(ctx, district)
 	if errors.Is(ownErr, store.ErrNotFound) { // the engine's database does not have the district at all
@@ -197,13 +221,13 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 	if err := errors.Join(ownErr, backupErr); err != nil {
 		return false, err
 	}
-	// An unrelated database has another secret for a district of the same name. So does an audit copy, which is not
-	// given the original's.
+	// The secrets differ if the backup is of an unrelated district with the same name. They also differ for an audit
+	// copy, which does not get the original's secret.
 	if !bytes.Equal(ownSecret, backupSecret) {
 		return false, nil
 	}
 
-	// A restored database has the secret of its original, so only the epochs tell their backups apart.
+	// A restored database has the same secret as its original, so compare the epochs to tell their backups apart.
 	var lastEpoch store.ConfigLogRecord
 	for rec, err := range backup.ConfigLog(ctx, district, 0) {
 		if err != nil {
@@ -217,24 +241,25 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 		return true, nil
 	}
 
-	// The engine's register must have the same record at that position.
+	// The engine's configuration log must have the same record at the same position.
 	for rec, err := range host.Store.ConfigLog(ctx, district, lastEpoch.Position-1) {
 		if err != nil {
 			return false, err
 		}
 		return rec.Hash == lastEpoch.Hash, nil
 	}
-	return false, nil // the engine's register ends before that epoch
+	return false, nil // the engine's configuration log ends before that epoch
 }
 
-// logsToCopy returns the sorted ids of all districts in the lineage of a district. For "" it returns nil, which means
-// the whole store.
+// logsToCopy returns the sorted IDs of the districts whose logs a backup or restore must copy. Merged districts are
+// always copied together, so the result has the given district and all districts that are joined to it by mergers. If
+// district is "", the result is nil, which means the whole store.
 func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]string, error) {
 	if district == "" {
 		return nil, nil
 	}
 
-	// Reading the register reports an unknown district.
+	// Read the configuration log only to detect an unknown district.
 	if _, err := host.Districts.ConfigLog(ctx, district); err != nil {
 		return nil, err
 	}
@@ -247,11 +272,13 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 	return logs, nil
 }
 
-// copyError turns the error of a backup or restore into an error of the engine.
+// copyError converts an error from a backup or restore into an [errs.Error] for the operator, with a hint where one is
+// known. It returns nil if err is nil.
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		refusal := errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed", occupied.District)
-		// The data in the way is of a district that the backup lacks, so the backup's can be added beside it by name.
+		// The existing district is not in the backup, so the operator can still add a district from the backup by
+		// naming it.
 		if occupied.IsOther {
 			return refusal.WithHint("use an empty database, or name the district to add")
 		}
@@ -263,13 +290,13 @@ func copyError(err error) error {
 			WithHint("finish that shared work first")
 	}
 
-	// The receiving store has the same version of a procedure with other rules.
+	// The destination has the same version of a procedure, but with different rules.
 	if locked, ok := errors.AsType[*catalogue.LockedError](err); ok {
 		return errs.Invalid(locked)
 	}
 
 	switch {
-	// Entries from the future would stop the real clock for the districts that the store has already.
+	// Entries dated in the future would stop the clock for the districts that are already in the store.
 	case errors.Is(err, storecopy.ErrAhead):
 		return errs.New(errs.ErrInvalid, "the backup is dated in the future").
 			WithHint("check the clocks of both machines")

@@ -7,27 +7,32 @@ import (
 	"time"
 )
 
-// Due returns the earliest time at which the limit, counted from start, is used up. Pauses must be
-// sorted and disjoint. If one begins at or before start, the timer starts paused.
+// Due returns the due time of a timer with the given limit and start time. For example, 3 working days from any time on
+// Monday are due at closing time on Thursday, if there is no holiday. The package documentation gives the rules.
 //
-// A zero due without an error means that an open pause defers the due time. provisional reports
-// that the count used a year whose days off are not decided yet. The error is an *InputError, or a
-// *RangeError if the count needs a date outside the calendar's validity.
+// The timer does not run during pauses, which must be sorted and must not overlap. The timer may start during a pause.
+// If a pause without an end begins before the limit is used up, due is the zero time and err is nil.
+//
+// The provisional result reports whether the due time depends on a year whose days off are not decided yet. The error
+// is an *InputError if the limit is invalid, or a *RangeError if a date outside the calendar's range is needed.
 func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time, provisional bool, err error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, false, err
 	}
 
-	end, err := c.count(l, max(l.N, 1), start, pauses, true) // the N of SameDay may be 0, which means 1
+	end, err := c.count(l, max(l.N, 1), start, pauses, true) // for SameDay, an N of 0 means 1
 	if err != nil {
 		return time.Time{}, false, err
 	}
 	return c.toInstant(end)
 }
 
-// AtCount returns the time at which the count of l reaches n units, which is where a warning stated
-// as "before due" falls. The result is not moved off closed days. It is zero if n is below 1 or an
-// open pause keeps the count from reaching n. Pauses and errors are as for Due.
+// AtCount returns the time at which a timer will have used n units of its limit. It is used to schedule warnings: for a
+// warning 1 day before the end of a 5-day limit, pass n = 4. Unlike a due time, the result does not move forward if it
+// falls on a closed day.
+//
+// The result is zero if n is below 1, or if a pause without an end stops the timer first. Pauses and errors are as for
+// [Calendar.Due].
 func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
@@ -44,8 +49,12 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 	return at, err
 }
 
-// AfterDue returns the time l after a due time, for overdue reminders. The due date is not counted
-// again, even if it ends at 24:00. The result is not moved off closed days.
+// AfterDue returns the time at which a timer will be overdue by a given amount, such as 1 working day. It is used to
+// schedule overdue reminders. For example, 1 working day after a due time of Monday 17:00 or Monday 24:00 is closing
+// time on Tuesday. Pauses do not count, and the result does not move forward if it falls on a closed day.
+//
+// It returns an *InputError if the amount has a cut-off time or the unit SameDay. Otherwise it behaves like
+// [Calendar.AtCount].
 func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
 	if l.CutOff != 0 || l.Unit == SameDay {
 		return time.Time{}, inputError("a reminder after the due date cannot use a cut-off or «same day»")
@@ -53,7 +62,8 @@ func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, 
 
 	start := due
 	if !l.Unit.isDuration() {
-		// A count of dates leaves out the date of its start. For a due time at 24:00, that would be the next date.
+		// A count of days skips the date on which it starts. Step back one tick, because otherwise a due time at 24:00
+		// would skip the following date.
 		start = due.Add(-Tick)
 	}
 	return c.AtCount(l, l.N, start, pauses)
@@ -62,7 +72,9 @@ func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, 
 // IsLater reports whether the due a is after the due b. Zero is no due, which is the latest.
 func IsLater(a, b time.Time) bool { return !b.IsZero() && (a.IsZero() || a.After(b)) }
 
-// toInstant converts the end of a count to the results of [Calendar.Due].
+// toInstant converts an internally computed due time to a time.Time in UTC. The time is zero if the timer is paused
+// indefinitely. The provisional result reports whether the time depends on a year whose days off are not decided yet.
+// It returns a *RangeError for a time after the year 9999.
 func (c *Calendar) toInstant(end result) (at time.Time, provisional bool, err error) {
 	if end.never {
 		return time.Time{}, end.provisional, nil
@@ -78,33 +90,37 @@ func (c *Calendar) toInstant(end result) (at time.Time, provisional bool, err er
 	return time.UnixMicro(utc).UTC(), end.provisional, nil
 }
 
-// maxInstant is the end of the year 9999, the last year that RFC 3339 can express.
+// maxInstant is the last microsecond of the year 9999, the last year that RFC 3339 can express, in Unix microseconds.
 const maxInstant = 253402300799_999999
 
-// result is where a count ended.
+// result is the outcome of counting a time limit: the time at which the limit is used up. It is provisional if it
+// depends on a year whose days off are not decided yet.
 type result struct {
-	at          int64 // a local instant, unless isUTC
+	at          int64 // in microseconds since 1970, in local time unless isUTC is set
 	isUTC       bool
-	never       bool // an open pause keeps the count from ending
+	never       bool // the limit is not used up, because a pause has no end yet
 	provisional bool
 }
 
-// maxCount caps a count at a number that is beyond every calendar and still safe to
-// multiply and add.
+// maxCount caps the number of units that are counted, to prevent overflow. It is larger than any calendar's range, even
+// in minutes.
 const maxCount = 1 << 37
 
-// count counts that many units of limit from an instant. isDue says whether the result is a due, which may
-// roll forward from a closed date to the next open day.
+// count returns the time at which a timer will have run for the given number of units, not counting pauses. The from
+// parameter is the timer's start. The limit supplies the unit and the counting rules, but limit.N is ignored.
+//
+// Set isDue when computing a due date, which may move forward from a closed date to the next open day. Warnings and
+// reminders pass false.
 func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Pause, isDue bool) (result, error) {
 	units = min(units, maxCount)
 	start := c.local(from)
 
-	// A duration runs from the exact start.
+	// Minutes are counted from the exact start time.
 	switch limit.Unit {
 	case WorkingMinute:
 		return c.countOpenTime(units*minute, start, pauses)
 	case Minute:
-		// Elapsed minutes are counted in UTC, so that a change of the clocks does not lengthen or shorten them.
+		// Count elapsed minutes in UTC, so that daylight saving does not lengthen or shorten the limit.
 		return countElapsed(units*minute, from.UnixMicro(), pauses), nil
 	}
 
@@ -130,9 +146,17 @@ func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Paus
 	return end, nil
 }
 
-// baseDate returns the date after which counting begins. That is normally the start's
-// own date. A cut-off may move it to the next open day, and for same day it is the day
-// before if the start's date still counts.
+// baseDate returns day zero of a time limit in days or months. Counting begins on the following day. The start is in
+// local microseconds, and the result is in days, both since 1970. Day zero is the date of the start, with two
+// exceptions:
+//
+//   - A limit may have a cut-off time, such as 15:00. If such a limit starts at or after the cut-off, or on a closed
+//     day, day zero is the next open day.
+//   - A "same day" limit is counted as one working day. If it starts early enough to be due that day, day zero is the
+//     day before, so that the date of the start is day one. Otherwise day zero is the date of the start, even with a
+//     cut-off.
+//
+// The provisional result reports whether day zero depends on a year whose days off are not decided yet.
 func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional bool, err error) {
 	date := dayOf(start)
 	// Without a cut-off or "same day", it does not matter whether the date is open, so the calendar need not cover it.
@@ -143,14 +167,14 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 		return 0, false, c.rangeError()
 	}
 
-	cutOff := day // no cut-off is one at 24:00
+	cutOff := day // without a cut-off, use 24:00
 	if limit.CutOff != 0 {
 		cutOff = int64(max(limit.CutOff, 0)) * minute // CutOffMidnight is negative
 	}
 	meetsCutOff := c.isOpen(date) && start-date*day < cutOff
 
-	// "Same day" is due at today's close if the start is in time for it, and otherwise at the next close. A late start
-	// must not also move its base on, as below, because that would add a second day.
+	// A "same day" limit is due at today's closing time if the start is early enough, and otherwise on the next open
+	// day. Do not also advance the base of a late start, as the code below does, because that would add a second day.
 	switch {
 	case limit.Unit == SameDay && meetsCutOff && start < c.endOf(date, limit.Ending):
 		return date - 1, c.anyProvisional(date, date), nil
@@ -167,9 +191,12 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 	return base, c.anyProvisional(date, base), nil
 }
 
-// countOpenDays finds the end of the nth open day after base, counting only days at whose end the timer runs.
+// countOpenDays returns the time at which a limit of n working days is used up. The base parameter is day zero, in days
+// since 1970; counting begins on the following day. A day counts only if the timer is not paused when the day ends. The
+// ending parameter selects whether a day ends at closing time or at 24:00.
 func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (result, error) {
-	// A count that begins outside the validity fails, unless the timer is paused from then on and needs no date.
+	// Fail if counting would begin outside the calendar's range, unless the timer is already paused indefinitely by
+	// then.
 	if !c.covers(base + 1) {
 		if c.isPausedFrom(pauses, (base+1)*day) {
 			return result{never: true}, nil
@@ -177,9 +204,8 @@ func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (
 		return result{}, c.rangeError()
 	}
 
-	// Days are indexes in c.open here. Each close that a pause covers moves the target on by one. Closes before the
-	// first counted day do not matter, so a pause that begins earlier is cut to that day, and one that also ends
-	// earlier adds nothing.
+	// From here on, days are indexes into c.open. Each day that ends during a pause moves target on by one. Days before
+	// the first counted day are ignored, even if a pause covers them.
 	first := c.rankOf(base + 1)
 	target := int64(first) + n - 1
 	for i := range pauses {
@@ -190,7 +216,8 @@ func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (
 		}
 
 		if pauses[i].Open() {
-			if pausedAt > c.endOfValidity() { // the limit may be used up before, on dates that are unknown
+			// If the pause begins after the calendar's last date, it is unknown whether the limit is used up first.
+			if pausedAt > c.endOfValidity() {
 				return result{}, c.rangeError()
 			}
 			return result{never: true, provisional: c.anyProvisional(base+1, dayOf(pausedAt))}, nil
@@ -206,15 +233,20 @@ func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (
 	return result{at: c.endOf(last, ending), provisional: c.anyProvisional(base+1, last)}, nil
 }
 
-// countDates finds the end of the last counted date. That is target, plus one day for
-// each date after base whose 24:00 is paused. A due may roll forward from a closed date.
+// countDates returns the time at which a limit in calendar days or months is used up. The base parameter is day zero;
+// counting begins on the following day. The target parameter is the date on which the limit would end, at 24:00,
+// without pauses. Both are in days since 1970. Each date that ends during a pause extends the limit by one day.
+//
+// Set isDue when computing a due date instead of a warning or reminder. A due date on a closed day moves to the next
+// open day. A calendar can turn that off with NoRollForward, but ending.RollsForward overrides the calendar.
 func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
 		if firstPaused > target { // the limit is used up before this pause and the later ones
 			break
 		}
-		// Unlike open days, dates are counted without the calendar, so this holds outside its validity too.
+		// A pause without an end stops the timer. That is certain even outside the calendar's range, because calendar
+		// days do not depend on office hours.
 		if pauses[i].Open() {
 			return result{never: true}, nil
 		}
@@ -222,15 +254,15 @@ func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause,
 		target += max(firstResumed-firstPaused, 0)
 	}
 
-	// A warning or reminder is not moved off a closed date, so it may lie outside the validity. A date past the year
-	// 9999 could overflow in microseconds, so it goes on to the range check.
+	// A warning or reminder does not move off a closed date, so it needs no calendar data and can be returned at once.
+	// The exception is a date after the year 9999, which could overflow; the range check below rejects it.
 	endOfTarget := result{at: (target + 1) * day}
 	if !isDue && target <= maxInstant/day {
 		return endOfTarget, nil
 	}
 
-	// A due date must be within the validity, where it is known whether it is closed. That is required with
-	// NoRollForward too, although the answer would then not depend on it.
+	// A due date must be within the calendar's range, to know whether the office is closed then. The same check applies
+	// with NoRollForward, although the result would not depend on it.
 	if !c.covers(target) {
 		return result{}, c.rangeError()
 	}
@@ -240,13 +272,17 @@ func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause,
 	return c.rollForward(target, pauses)
 }
 
-// rollsForward reports whether a due date moves off a closed date.
+// rollsForward reports whether a due date that falls on a closed day moves to the next open day. It does unless the
+// calendar has NoRollForward, and a limit's ending can override that setting.
 func (c *Calendar) rollsForward(ending Ending) bool {
 	return ending.RollsForward || !c.data.NoRollForward
 }
 
-// rollForward finds the due time of a count whose last date is target. That is the end of target if it is open, and
-// otherwise the end of the next open day at whose 24:00 the timer runs.
+// rollForward moves a due date off a closed day. For example, a limit that ends on a Saturday is due on Monday at
+// 24:00. The target parameter is the limit's last date, in days since 1970. If the office is open on that date, the
+// result is simply 24:00 on that date.
+//
+// When it looks for the next open day, it skips any day on which the timer is paused at 24:00.
 func (c *Calendar) rollForward(target int64, pauses []Pause) (result, error) {
 	if c.isOpen(target) {
 		return result{at: (target + 1) * day, provisional: c.anyProvisional(target, target)}, nil
@@ -262,9 +298,11 @@ func (c *Calendar) rollForward(target int64, pauses []Pause) (result, error) {
 	return result{at: (next + 1) * day, provisional: c.anyProvisional(target, next)}, nil
 }
 
-// nextRunning returns the first open day after d at whose 24:00 the timer runs. If there
-// is none, never reports whether an open pause is the reason; if not, next is beyond the
-// validity.
+// nextRunning finds the day to which a due date moves when it falls on a closed day. It returns the first open day
+// after the given date, skipping days on which the timer is paused at 24:00. Dates are in days since 1970.
+//
+// The never result is true if there is no such day because a pause has no end yet. If the calendar simply runs out of
+// open days, never is false and next is math.MaxInt64.
 func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool) {
 	candidate := c.rankOf(d + 1) // an index in c.open
 	for i := range pauses {
@@ -279,41 +317,43 @@ func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool)
 		if pauses[i].Open() {
 			return 0, true
 		}
-		// The candidate moves on to the first open day whose 24:00 is at or after the end of the pause. A pause that
-		// ended earlier leaves it where it is.
+		// Skip the open days that end during this pause. firstResumed is the first date that ends once the pause is
+		// over. A pause that was over before candidate ends changes nothing.
 		firstResumed := firstEnding(c.local(pauses[i].To))
 		candidate = max(candidate, c.rankOf(firstResumed))
 	}
 
-	// The calendar has no open day left. A timer that is paused for good by then needs none, so that is no range error.
+	// The calendar has no open day left. That is not a range error if the timer is paused indefinitely by then.
 	if candidate == len(c.open) {
 		return math.MaxInt64, c.isPausedFrom(pauses, c.endOfValidity())
 	}
 	return int64(c.open[candidate]), false
 }
 
-// isPausedFrom reports whether an open pause stops the timer from the local instant on, so
-// that no later date is read.
+// isPausedFrom reports whether a timer is paused indefinitely at the given time, in local microseconds. That means that
+// its last pause has begun by then and has no end.
 func (c *Calendar) isPausedFrom(pauses []Pause, from int64) bool {
 	n := len(pauses)
 	return n > 0 && pauses[n-1].Open() && c.local(pauses[n-1].From) <= from
 }
 
-// firstEnding returns the first date whose 24:00 is at or after the local instant.
+// firstEnding returns the first date that ends (at 24:00) at or after the given time. That is the time's own date,
+// except that Tuesday 00:00 gives Monday. The time is in local microseconds and the date is in days, both since 1970.
 func firstEnding(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
 
-// countOpenTime finds the instant at which need microseconds of open time have run since
-// start.
+// countOpenTime returns the time at which a limit in working minutes is used up. Only time that is within office hours
+// and outside pauses counts. The need parameter is the length of the limit in microseconds. The start is in local
+// microseconds since 1970.
 func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, error) {
 	startDate := dayOf(start)
-	// openTimeBefore takes the dates outside the validity for closed, although they may have been open. Unlike
-	// countOpenDays, this count makes no exception for a timer that is paused from the start.
+	// Fail if the start is outside the calendar's range, because openTimeBefore would treat the unknown dates as
+	// closed. This applies even if the timer is paused from the start.
 	if !c.covers(startDate) {
 		return result{}, c.rangeError()
 	}
 
-	// An instant is measured here by the open time before it. The open time in a pause moves the target on, except for
-	// the part of the pause that lies before the start.
+	// From here on, a moment is represented by the total working time before it, so the limit ends at begin+need. Each
+	// pause postpones that by the working time that it covers after the start.
 	begin := c.openTimeBefore(start)
 	target := begin + need
 	for i := range pauses {
@@ -324,7 +364,8 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 		}
 
 		if pauses[i].Open() {
-			if pausedAt > c.endOfValidity() { // the limit may be used up before, on dates that are unknown
+			// If the pause begins after the calendar's last date, it is unknown whether the limit is used up first.
+			if pausedAt > c.endOfValidity() {
 				return result{}, c.rangeError()
 			}
 			return result{never: true, provisional: c.anyProvisional(startDate, dayOf(pausedAt))}, nil
@@ -340,8 +381,9 @@ func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, err
 	return result{at: end, provisional: c.anyProvisional(startDate, dayOf(end))}, nil
 }
 
-// countElapsed finds the instant at which need microseconds have run since start,
-// ignoring the calendar and its clocks. start is in UTC.
+// countElapsed returns the time at which a limit in elapsed time, such as 48 hours, is used up. Pauses postpone the
+// result, but office hours, holidays and daylight saving do not affect it. The need parameter is the length of the
+// limit in microseconds. The start is in Unix microseconds.
 func countElapsed(need, start int64, pauses []Pause) result {
 	due := start + need
 	for i := range pauses {
@@ -358,16 +400,19 @@ func countElapsed(need, start int64, pauses []Pause) result {
 	return result{at: due, isUTC: true}
 }
 
-// AtPercent returns the time of a warning at a percentage of the limit. For a limit of n counted
-// days that is the close (24:00 for days and weeks) of day floor(percent*n/100). For open or
-// elapsed minutes it is exact to the microsecond. The result is zero if that day is 0 or an open
-// pause keeps the count from reaching it. A percentage of months or of same day is an *InputError.
-// Pauses are as for Due.
+// AtPercent returns the time at which a timer will have used the given percentage of its limit, from 1 to 100. It is
+// used to schedule warnings. Pauses are as for [Calendar.Due].
+//
+// A limit in minutes is divided exactly. A limit in days is rounded down to whole days, so 50% of 5 days is the end of
+// the second day. A working day ends at closing time, and a calendar day at 24:00.
+//
+// The result is zero if rounding leaves no whole day, or if a pause without an end stops the timer first. A limit in
+// months or with the unit SameDay has no fixed length, and gives an *InputError.
 func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
 	}
-	// A percentage is taken of a number of days or minutes, and neither of these units has a fixed number of them.
+	// These two units do not stand for a fixed number of days or minutes.
 	if l.Unit == Month || l.Unit == SameDay {
 		return time.Time{}, inputError("a percentage cannot be used with months, years or «same day»")
 	}
@@ -385,7 +430,8 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	return c.AtCount(l, int64(days), start, pauses)
 }
 
-// atPercentOfDuration is AtPercent for a valid limit in minutes.
+// atPercentOfDuration returns the time at which a timer will have used the given percentage of its limit. The limit
+// must be valid, and in elapsed or working minutes. The result is zero if a pause without an end stops the timer first.
 func (c *Calendar) atPercentOfDuration(limit Limit, percent int, start time.Time, pauses []Pause) (time.Time, error) {
 	// Dividing first avoids an overflow, and is exact because a minute is a multiple of 100 microseconds.
 	need := min(limit.N, maxCount) * minute / 100 * int64(percent)
@@ -402,13 +448,18 @@ func (c *Calendar) atPercentOfDuration(limit Limit, percent int, start time.Time
 	return at, err
 }
 
-// BeforeDue returns the time of a warning l before a due time. For working days that is the close
-// of the nth open day before the due date. For days and months it is 24:00 of the date that lies
-// that long before it. For minutes it is the latest time at which that much time remains. Unlike
-// [Calendar.DueDate], it takes a due time at midnight to be on the date that then begins.
+// BeforeDue counts back a given amount of time from a due time, for example to schedule a warning. For a due time of
+// Friday 17:00, in a week without holidays:
 //
-// An invalid limit, or one of same day, is an *InputError. It is a *RangeError if working time would
-// be counted outside the calendar's validity, or if the result is before 2 January of the year 1, UTC.
+//   - 2 working days before is closing time on Wednesday;
+//   - 2 days before is Wednesday 24:00;
+//   - 60 minutes before is Friday 16:00.
+//
+// Counting back months gives 24:00, as for days. Counting back working minutes gives the latest time at which that much
+// working time remains. Unlike [Calendar.DueDate], BeforeDue treats a due time at midnight as the start of a day.
+//
+// It returns an *InputError if the amount is invalid or has the unit SameDay. It returns a *RangeError if working time
+// would be counted outside the calendar's range, or if the result is before 2 January of the year 1, UTC.
 func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
@@ -416,7 +467,7 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 
 	n := min(l.N, maxCount)
 	var utc int64
-	// Elapsed minutes ignore changes of the clocks, so they are subtracted in UTC. The other units follow local time.
+	// Subtract elapsed minutes in UTC, so that daylight saving does not affect them. The other units follow local time.
 	if l.Unit == Minute {
 		utc = due.UnixMicro() - n*minute
 	} else {
@@ -433,9 +484,13 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	return time.UnixMicro(utc).UTC(), nil
 }
 
-// countBack is BeforeDue for n of any unit but Minute. due and the result are local instants.
+// countBack returns the time that lies n units before a due time, such as 2 working days before a deadline. Both times
+// are in local microseconds since 1970. A count of days or months gives 24:00 on the resulting date, and a count of
+// working days gives closing time. It does not support elapsed minutes, which [Calendar.BeforeDue] subtracts itself in
+// UTC.
 func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
-	// An earlier date could overflow in microseconds. This one still ends before minInstant, so BeforeDue rejects it.
+	// A huge n would overflow in microseconds, so clamp the date to earliestDate. That date is just before the first
+	// supported time (minInstant), so BeforeDue still rejects the result.
 	const earliestDate = minInstant/day - 2
 
 	dueDate := dayOf(due)
@@ -446,8 +501,7 @@ func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
 	case Month:
 		date := max(addMonths(dueDate, -n), earliestDate)
 		return (date + 1) * day, nil
-	// The working units need the opening hours of each date on the way, so unlike days and months they cannot be
-	// counted outside the validity.
+	// Working days and minutes depend on office hours, so they cannot be counted outside the calendar's range.
 	case WorkingDay:
 		index := int64(c.rankOf(dueDate)) - n
 		if !c.covers(dueDate) || index < 0 {
@@ -465,24 +519,30 @@ func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
 	}
 }
 
-// minInstant is the beginning of the year 1, plus a day of margin for local time.
+// minInstant is the start of 2 January of the year 1, in Unix microseconds. The extra day is a margin for conversion to
+// local time.
 const minInstant = -62135596800_000000 + day
 
-// latestWithOpenTime returns the latest local instant with that much open time before
-// it. The amount must be less than the open time of the whole validity.
+// latestWithOpenTime returns the latest time at which exactly openTime microseconds of working time have passed since
+// the calendar's first day. For example, if that amount is reached at closing time, the result is the next opening
+// time. The result is in local microseconds. openTime must be less than the calendar's total working time.
 func (c *Calendar) latestWithOpenTime(openTime int64) int64 {
-	return c.earliestWithOpenTime(openTime+1) - 1 // one microsecond further is inside a session
+	// Find where one more microsecond of working time ends, and step back by that microsecond.
+	return c.earliestWithOpenTime(openTime+1) - 1
 }
 
-// Pause is an interval [From, To) during which a timer does not run. To is zero while
-// the pause is open.
+// Pause is an interval [From, To) during which a timer does not run. To is zero if the pause has not ended yet.
 type Pause struct{ From, To time.Time }
 
 // Open reports whether the pause has no end yet.
 func (p Pause) Open() bool { return p.To.IsZero() }
 
-// checkPauses validates the pauses of a question and returns them merged
-// and truncated to microseconds. It does not modify the question.
+// checkPauses validates the periods during which a timer was paused. The q parameter describes the timer whose due date
+// is wanted. The result is a copy of q.Pauses that is sorted, merged and truncated to microseconds, as [Calendar.Due]
+// requires.
+//
+// It returns an *InputError if a pause ends before it begins, or does not begin after the timer's start. The second
+// check is skipped for the timer of a real case (q.Running), because such a timer may start paused.
 func checkPauses(q *Question) ([]Pause, error) {
 	pauses := make([]Pause, 0, len(q.Pauses))
 	for _, pause := range q.Pauses {
@@ -502,8 +562,8 @@ func checkPauses(q *Question) ([]Pause, error) {
 	return MergePauses(pauses), nil
 }
 
-// MergePauses sorts pauses, merges those that overlap or touch, and drops empty ones. It
-// works in place.
+// MergePauses sorts pauses by start time, merges those that overlap or touch, and drops empty ones. It modifies the
+// slice in place, and returns the shortened slice.
 func MergePauses(pauses []Pause) []Pause {
 	slices.SortStableFunc(pauses, func(a, b Pause) int { return a.From.Compare(b.From) })
 
@@ -519,11 +579,12 @@ func MergePauses(pauses []Pause) []Pause {
 
 		last := &merged[len(merged)-1]
 		switch {
-		case last.Open(): // it covers all that begin later
+		case last.Open(): // a pause without an end covers all later pauses
 			return merged
 		case pause.From.After(last.To):
 			merged = append(merged, pause)
-		case pause.Open() || pause.To.After(last.To): // it extends last; otherwise it lies within last, and is dropped
+		// The pause extends last. In the remaining case it lies within last, and is dropped.
+		case pause.Open() || pause.To.After(last.To):
 			last.To = pause.To
 		}
 	}

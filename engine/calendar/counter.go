@@ -1,8 +1,10 @@
 package calendar
 
-// CounterHours returns the hours in which the counter is open on a weekly day of rest. They are not
-// working time. It returns nil for a working day, even one that is worked by swap, and for a date that
-// is closed or outside the validity. The caller must not modify the result.
+// CounterHours returns the hours during which the public counter is open on a weekly day off, such as Saturday morning.
+// Applicants can visit during these hours, but the hours do not count as working time.
+//
+// It returns nil for a working day, including a day off that is worked in exchange for another day. It also returns nil
+// if the date is closed by a holiday or is outside the calendar's range. The caller must not modify the result.
 func (c *Calendar) CounterHours(d Date) []Session {
 	if _, isWorked := c.workedOn(d); isWorked || !c.Covers(d) {
 		return nil
@@ -15,11 +17,15 @@ func (c *Calendar) CounterHours(d Date) []Session {
 	return hours
 }
 
-// splitSessions divides a district's sessions into working time and counter hours. The sessions of its
-// base calendar decide which days of the week count, and stay in force if the district names none of those days.
+// splitSessions divides a district's weekly opening hours into working time, which counts towards time limits, and
+// counter hours, which only let applicants visit. The own parameter holds the district's hours. The base parameter
+// holds the hours of the shared calendar, which decide the working days of the week.
 //
-// Decision 188/1999/QĐ-TTg makes Saturday a day of rest. We read a counter that opens on that day as
-// reception only; no lawyer has confirmed this reading.
+// For example, if the shared calendar is open from Monday to Friday, the district's Saturday hours are counter hours.
+// If the district lists only counter hours, it keeps the shared calendar's working time.
+//
+// Decision 188/1999/QĐ-TTg makes Saturday a day of rest. We assume that an office that opens on that day only receives
+// applications; no lawyer has confirmed this reading.
 func splitSessions(own, base []Sessions) (working, counter []Sessions) {
 	workingDays := openWeekdays(base)
 	restDays := ^workingDays
@@ -34,21 +40,23 @@ func splitSessions(own, base []Sessions) (working, counter []Sessions) {
 	return working, sessionsOn(own, restDays)
 }
 
-// openWeekdays returns the days of the week that have hours in some part of the year.
+// openWeekdays returns the days of the week on which a weekly schedule has office hours for at least part of the year.
+// The first item that matches a date takes precedence, so an item can close a day that a later item would open.
 func openWeekdays(list []Sessions) Weekdays {
 	var open, decided Weekdays
 	for _, s := range list {
 		if len(s.Hours) > 0 {
 			open |= s.Days &^ decided
 		}
-		if s.Season == (Season{}) { // no later item applies to these days
+		if s.Season == (Season{}) { // this item covers the whole year, so later items never apply to its days
 			decided |= s.Days
 		}
 	}
 	return open
 }
 
-// sessionsOn returns the parts of the sessions that fall on the given days of the week.
+// sessionsOn returns a copy of a weekly schedule that is restricted to the given days of the week. Items that have none
+// of those days are dropped.
 func sessionsOn(list []Sessions, days Weekdays) []Sessions {
 	var parts []Sessions
 	for _, s := range list {

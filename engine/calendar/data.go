@@ -9,42 +9,48 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Data is the content of a calendar file, as a plain value without an index.
+// Data is the content of a calendar file: office hours, holidays and a time zone for a range of dates. Pass it to New
+// to get a Calendar that can compute due dates.
 type Data struct {
-	Name        string      `json:"name"`    // "vietnam"
-	Edition     string      `json:"edition"` // of the data: "2026-09"
+	Name        string      `json:"name"`    // such as "vietnam"
+	Edition     string      `json:"edition"` // the edition of the data, such as "2026-09"
 	Title       i18n.Text   `json:"title"`
-	Offset      Offset      `json:"offset"` // before the first of Changes
-	From        Date        `json:"from"`   // first date of the validity
-	To          Date        `json:"to"`     // last date of the validity
+	Offset      Offset      `json:"offset"` // the offset from UTC, until the first of Changes
+	From        Date        `json:"from"`   // the first date that the calendar covers
+	To          Date        `json:"to"`     // the last date that the calendar covers
 	Sessions    []Sessions  `json:"sessions"`
 	Closures    []Closure   `json:"closures,omitempty"`
 	Worked      []WorkedDay `json:"worked,omitempty"`
-	Provisional []int       `json:"provisional,omitempty"` // years not yet decided
+	Provisional []int       `json:"provisional,omitempty"` // the years whose days off are not officially decided yet
 	Source      []string    `json:"source,omitempty"`
-	// Zone is the IANA name of the time zone, or "" for a fixed offset. Changes are its changes of
-	// offset during the validity, ascending. Only Changes are used; the name is never looked up.
+	// Zone is the IANA name of the time zone, or "" for a fixed offset. The name is never looked up in a time zone
+	// database. Instead, Changes lists each change of the offset, such as for daylight saving, in order and within the
+	// calendar's range.
 	Zone    string        `json:"zone,omitempty"`
 	Changes []ClockChange `json:"changes,omitempty"`
-	// NoRollForward leaves a deadline on a closed date. Otherwise it moves to the next open day.
+	// NoRollForward leaves a due date unchanged if it falls on a closed day. By default such a due date moves to the
+	// next open day.
 	NoRollForward bool `json:"no_roll_forward,omitempty"`
-	// Dates says how people write dates. No count depends on it.
+	// Dates selects how dates are written for people. It does not affect due dates.
 	Dates DateOrder `json:"dates,omitempty"`
-	// Counter holds the hours in which a district's counter is open on weekly days of rest. No count
-	// depends on them. A calendar file has none; [Calendar.WithOverrides] sets them.
+	// Counter holds the hours during which a district receives applicants on weekly days off, such as Saturday morning.
+	// These hours do not affect due dates. They come from a district's own configuration, never from a calendar file.
 	Counter []Sessions `json:"counter,omitempty"`
-	// Earlier holds the office hours that a district had before Sessions, the oldest first. A calendar file has none.
+	// Earlier holds the office hours that a district had before Sessions took effect, oldest first. It is empty in a
+	// calendar file.
 	Earlier []EarlierSessions `json:"earlier,omitempty"`
 }
 
-// EarlierSessions are office hours that others have replaced. They apply up to a date, from the day after the
-// previous item of [Data.Earlier] if there is one.
+// EarlierSessions holds weekly office hours that a district had during a past period. Data.Earlier lists these periods,
+// oldest first. Each period begins on the day after the previous period ends. The first begins on the calendar's first
+// day.
 type EarlierSessions struct {
 	Until    Date       `json:"until"`    // the last date that has these hours
-	Sessions []Sessions `json:"sessions"` // as in Data
+	Sessions []Sessions `json:"sessions"` // the weekly office hours
 }
 
-// sessionsAt returns the office hours that are in force on a date.
+// sessionsAt returns the weekly office hours that are in force on a date: the matching item of d.Earlier, or else
+// d.Sessions.
 func (d *Data) sessionsAt(date Date) []Sessions {
 	for _, earlier := range d.Earlier {
 		if date <= earlier.Until {
@@ -54,43 +60,54 @@ func (d *Data) sessionsAt(date Date) []Sessions {
 	return d.Sessions
 }
 
-// Sessions gives the opening hours on some days of the week, for a season or the whole year. If
-// several match a date, the first applies.
+// Sessions gives the office hours on some days of the week, for a season or the whole year. If several items in a list
+// match a date, the first applies.
 type Sessions struct {
-	Days   Weekdays  `json:"days"`            // the days of the week, such as "mon-fri" or "tue, thu"
-	Hours  []Session `json:"hours"`           // such as "08:00-12:00", ascending and disjoint; none closes those days
-	Season Season    `json:"season,omitzero"` // the part of every year, such as "04-16..10-15"; omitted for all of it
+	Days Weekdays `json:"days"` // the days of the week, such as "mon-fri" or "tue, thu"
+	// Hours lists periods such as "08:00-12:00", in order and not overlapping. It is empty if the office is closed.
+	Hours []Session `json:"hours"`
+	// Season is the part of each year in which the hours apply, such as "04-16..10-15". It is omitted for the whole
+	// year.
+	Season Season `json:"season,omitzero"`
 }
 
-// Closure closes a date or some hours of it: a holiday, a day in lieu, the day off of a
-// swap, or a district's own closure.
+// Closure closes the office for a whole day or for some hours. Examples are a public holiday, a day off in lieu, and a
+// district's own closure.
 type Closure struct {
-	Date  Date      `json:"date"`            // the local date that is closed
-	Hours []Session `json:"hours,omitempty"` // the hours closed, ascending and disjoint; omitted for the whole day
+	Date Date `json:"date"` // the local date that is closed
+	// Hours lists the closed hours, in order and not overlapping. It is omitted if the whole day is closed.
+	Hours []Session `json:"hours,omitempty"`
 	Title i18n.Text `json:"title"`           // the name of the holiday, or the reason for closing
-	Basis []string  `json:"basis,omitempty"` // the legal provisions or decisions that close it
+	Basis []string  `json:"basis,omitempty"` // the legal provisions or decisions that order the closure
 }
 
-// WorkedDay is a day of rest that is worked by swap (làm bù) for a closed day.
+// WorkedDay is a weekly day off that is worked in exchange for another day (làm bù). For example, offices may open on a
+// Saturday to make up for closing on the Monday before a holiday.
 type WorkedDay struct {
-	Date  Date      `json:"date"`            // the day of rest that is worked
-	For   Date      `json:"for"`             // the closed day; its day of the week gives the opening hours
-	Title i18n.Text `json:"title"`           // the occasion of the swap
-	Basis []string  `json:"basis,omitempty"` // the decisions that order it
+	Date Date `json:"date"` // the day off that is worked
+	// For is the day that is closed in exchange. Its day of the week determines the office hours.
+	For   Date      `json:"for"`
+	Title i18n.Text `json:"title"`           // the reason for the exchange
+	Basis []string  `json:"basis,omitempty"` // the decisions that order the exchange
 }
 
-// Overrides holds a district's changes to its base calendar. Sessions on the base's working days,
-// if any, replace all of the base's; those on other days are counter hours. Closures and Worked are added.
+// Overrides holds a district's changes to a shared base calendar, such as that of its country. Closures and Worked add
+// to the base calendar's holidays, and to its days off that are worked in exchange for another day.
+//
+// Sessions replaces the base calendar's weekly office hours, but cannot add a working day to the week. For example, if
+// the base calendar is closed on Saturdays, a district's Saturday hours let applicants visit but do not count as
+// working time. If Sessions lists only such hours, the base calendar's office hours still apply.
 type Overrides struct {
 	District string      `json:"district"`
 	Sessions []Sessions  `json:"sessions,omitempty"`
 	Closures []Closure   `json:"closures,omitempty"`
 	Worked   []WorkedDay `json:"worked,omitempty"`
-	// Announced are years whose days off the district lists in full. While such a year is provisional
-	// in the base, the days that the base proposes for it are dropped.
+	// Announced lists the years for which the district supplies all the holidays itself. If the base calendar's
+	// holidays for such a year are only provisional, they are dropped.
 	Announced []int `json:"announced,omitempty"`
-	// Fixed are dates on which the closures and worked days of the base do not apply. They keep the past of a district
-	// that was merged into another.
+	// Fixed lists dates on which the base calendar's closures and worked days do not apply. It is set when a district
+	// is merged into another and adopts that district's calendar. The merged district then keeps its own past holidays,
+	// so that due dates do not move.
 	Fixed []Date `json:"fixed,omitempty"`
 }
 
@@ -98,15 +115,16 @@ type Overrides struct {
 // "+07:00".
 type Offset int
 
-// Vietnam is the offset of Viet Nam.
+// Vietnam is Viet Nam's offset from UTC, +07:00.
 const Vietnam Offset = 7 * 60
 
-// Local returns t in the local time of the offset.
+// Local returns t in a time zone with the fixed offset o.
 func (o Offset) Local(t time.Time) time.Time { return t.In(time.FixedZone("", int(o)*60)) }
 
 func (o Offset) isUnderOneDay() bool { return -minutesPerDay < o && o < minutesPerDay }
 
-// ParseOffset parses "+07:00" or "-03:30".
+// ParseOffset parses an offset from UTC, such as "+07:00" or "-03:30". It returns false for any other form, and for 24
+// hours or more.
 func ParseOffset(s string) (Offset, bool) {
 	if len(s) != len("+07:00") {
 		return 0, false
@@ -142,14 +160,14 @@ func (o *Offset) UnmarshalText(b []byte) error {
 	return unmarshal(o, b, ParseOffset, "invalid offset %q; write it like +07:00")
 }
 
-// Season is a part of every year, both days included, such as "04-16..10-15". It may
-// span the new year. The zero Season is the whole year.
+// Season is a range of dates that recurs every year, with both ends included. Its text form "04-16..10-15" means 16
+// April to 15 October. A season may span the new year. The zero Season is the whole year.
 type Season struct{ From, To MonthDay }
 
-// MonthDay is a day of any year as month*100 + day, so 416 is 16 April.
+// MonthDay is a date without a year, encoded as month*100 + day. For example, 416 is 16 April.
 type MonthDay int
 
-// parseSeason parses "04-16..10-15".
+// parseSeason parses a season such as "04-16..10-15" (16 April to 15 October), and reports whether s is valid.
 func parseSeason(s string) (Season, bool) {
 	if len(s) != len("04-16..10-15") || s[5:7] != ".." {
 		return Season{}, false
@@ -159,7 +177,8 @@ func parseSeason(s string) (Season, bool) {
 	return Season{From: from, To: to}, hasFrom && hasTo
 }
 
-// parseMonthDay parses "04-16". It assumes a leap year, so that 02-29 is valid.
+// parseMonthDay parses a month and day such as "04-16", and reports whether s is valid. It assumes a leap year, so that
+// "02-29" is accepted.
 func parseMonthDay(s string) (MonthDay, bool) {
 	t, err := time.Parse(time.DateOnly, "2024-"+s)
 	if err != nil {
@@ -203,11 +222,12 @@ func (s *Season) UnmarshalText(b []byte) error {
 
 const minutesPerDay = 24 * 60
 
-// Session is a period of opening hours within a day, [From, To) in minutes after local midnight. Its text
-// form is "08:00-12:00", and it may end at 24:00.
+// Session is one continuous period of office hours within a day. It is the interval [From, To), in minutes after local
+// midnight. Its text form is "08:00-12:00", and it may end at 24:00.
 type Session struct{ From, To int }
 
-// ParseSession parses "08:00-12:00".
+// ParseSession parses a period of office hours such as "08:00-12:00". It returns false for any other form, or if the
+// period does not end after it begins.
 func ParseSession(s string) (Session, bool) {
 	fromText, toText, hasDash := strings.Cut(s, "-")
 	from, hasFrom := parseTimeOfDay(fromText)
@@ -226,7 +246,8 @@ func (s *Session) UnmarshalText(b []byte) error {
 	return unmarshal(s, b, ParseSession, "invalid office hours %q; write them like 08:00-12:00")
 }
 
-// minus returns the parts of s that the sorted sessions do not cover.
+// minus returns the parts of s that remain after removing the given periods, which must be sorted. For example,
+// 08:00-12:00 minus 09:00-10:00 leaves 08:00-09:00 and 10:00-12:00.
 func (s Session) minus(sessions []Session) []Session {
 	var uncovered []Session
 	for _, cover := range sessions {
@@ -245,7 +266,7 @@ func (s Session) minus(sessions []Session) []Session {
 	return uncovered
 }
 
-// parseTimeOfDay parses "00:00" to "24:00" into minutes.
+// parseTimeOfDay parses a time from "00:00" to "24:00" into minutes after midnight, and reports whether s is valid.
 func parseTimeOfDay(s string) (int, bool) {
 	if len(s) != len("00:00") || s[2] != ':' {
 		return 0, false
@@ -263,7 +284,7 @@ func timeOfDayText(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes
 // form lists days and ranges: "mon-fri", "tue, thu".
 type Weekdays uint8
 
-// weekdayNames are in the order of the working week.
+// weekdayNames lists the names used in the text form of Weekdays. Unlike time.Weekday, it starts with Monday.
 var weekdayNames = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
 // Has reports whether the set contains the day.
@@ -272,8 +293,8 @@ func (w Weekdays) Has(d time.Weekday) bool { return w&(1<<d) != 0 }
 // weekdayAt returns the day at index i of weekdayNames.
 func weekdayAt(i int) time.Weekday { return time.Weekday((i + 1) % 7) }
 
-// ParseWeekdays parses "mon-fri", "sat" or "tue, thu". No day may be named twice, not even as in "mon-mon", and a range
-// may not run on past Sunday.
+// ParseWeekdays parses a list of days and ranges, such as "mon-fri", "sat" or "tue, thu". It returns false if the list
+// is malformed, if a day appears twice (as in "mon-mon"), or if a range runs past Sunday (as in "sat-mon").
 func ParseWeekdays(s string) (Weekdays, bool) {
 	var set Weekdays
 	for part := range strings.SplitSeq(s, ",") {
@@ -299,7 +320,8 @@ func ParseWeekdays(s string) (Weekdays, bool) {
 	return set, true
 }
 
-// String formats the set as ParseWeekdays reads it, with consecutive days as a range. The empty set gives "".
+// String formats the set in the form that [ParseWeekdays] accepts, such as "mon-wed, fri". It returns "" for the empty
+// set.
 func (w Weekdays) String() string {
 	var parts []string
 	for first := 0; first < 7; first++ {
@@ -329,7 +351,8 @@ func (w *Weekdays) UnmarshalText(b []byte) error {
 	return unmarshal(w, b, ParseWeekdays, "invalid weekdays %q; write them like mon-fri or «tue, thu»")
 }
 
-// checkData makes those checks of the data that need no index. A fault is an *InputError.
+// checkData validates a calendar's data, and returns an *InputError for the first problem that it finds. Checks that
+// need the calendar's lookup tables are made later, by newFrom.
 func checkData(d *Data) error {
 	// The name and the edition become parts of the version, in which @ and # are separators.
 	switch {
@@ -339,7 +362,7 @@ func checkData(d *Data) error {
 		return inputError("a calendar needs an edition without @, # or spaces")
 	case !d.Offset.isUnderOneDay():
 		return inputError("the calendar's UTC offset is more than a day")
-	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays: // the index counts all open minutes in an int32
+	case d.To < d.From || int64(d.To)-int64(d.From) >= maxDays: // the lookup tables count working minutes in an int32
 		return inputError("a calendar must cover from one day to 1000 years")
 	}
 
@@ -370,7 +393,8 @@ func checkSessions(list []Sessions) error {
 	return nil
 }
 
-// checkEarlier returns an *InputError unless the items are in the order of their dates, and have valid sessions.
+// checkEarlier validates a district's past office hours. It returns an *InputError unless the Until dates are strictly
+// ascending and all the hours are valid.
 func checkEarlier(list []EarlierSessions) error {
 	for i, earlier := range list {
 		if i > 0 && earlier.Until <= list[i-1].Until {
@@ -383,7 +407,8 @@ func checkEarlier(list []EarlierSessions) error {
 	return nil
 }
 
-// checkHours returns an *InputError unless the sessions are ascending, disjoint and within one day.
+// checkHours validates one day's periods of office hours. It returns an *InputError unless the periods are non-empty,
+// in order, not overlapping, and between 00:00 and 24:00.
 func checkHours(list []Session) error {
 	previousEnd := 0
 	for _, session := range list {
@@ -395,8 +420,9 @@ func checkHours(list []Session) error {
 	return nil
 }
 
-// checkDates returns an *InputError if a closure or a worked day is outside the validity, or repeats the date of
-// another, or if a closure has invalid hours. A worked day may share its date with a closure of some hours.
+// checkDates validates a calendar's closures (such as holidays) and worked days (days off that are worked in exchange
+// for another day). It returns an *InputError if a date is outside the calendar's range or appears twice, or if a
+// closure has invalid hours. A worked day may have the same date as a closure that covers only some hours.
 func checkDates(data *Data) error {
 	taken := map[Date]bool{}
 	take := func(date Date) error {
@@ -419,7 +445,7 @@ func checkDates(data *Data) error {
 		}
 	}
 
-	// A day that is worked by swap may be closed in part, so only whole days stay taken.
+	// A worked day may be closed for some hours, so only whole-day closures conflict with worked days.
 	for _, closure := range data.Closures {
 		taken[closure.Date] = len(closure.Hours) == 0
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Date is a day of the proleptic Gregorian calendar, counted from 1970-01-01 as 0. It has no
-// offset: a Calendar determines when it begins and ends.
+// Date is a day of the proleptic Gregorian calendar, stored as the number of days since 1970-01-01. It has no time
+// zone: a [Calendar] determines when the day begins and ends.
 type Date int32
 
 // DateOf returns the date of a year, month and day. Like time.Date, it normalises values
@@ -16,8 +16,8 @@ func DateOf(year int, month time.Month, day int) Date {
 	return Date(floorDiv(time.Date(year, month, day, 0, 0, 0, 0, time.UTC).Unix(), 86400))
 }
 
-// ParseDate parses "2026-11-24". It returns false for any other form, and for a date
-// that does not exist.
+// ParseDate parses a date such as "2026-11-24". It returns false for any other form, and for a date that does not
+// exist.
 func ParseDate(s string) (Date, bool) {
 	if len(s) != len("2026-11-24") || s[4] != '-' || s[7] != '-' {
 		return 0, false
@@ -34,8 +34,8 @@ func ParseDate(s string) (Date, bool) {
 	}
 
 	days := daysOf(int64(year), int64(month), int64(day))
-	// A day past the month's end spills into a later month, which converting back reveals. Days up to 28 need no such
-	// check, because every month has them.
+	// Detect a day past the end of the month, such as 30 February, by converting back. Days up to 28 need no check,
+	// because every month has them.
 	if day > 28 {
 		_, _, actual := civil(days)
 		return Date(days), actual == day
@@ -43,13 +43,15 @@ func ParseDate(s string) (Date, bool) {
 	return Date(days), true
 }
 
-// The constants of civil and daysOf. An era is the 400 years after which the Gregorian calendar repeats.
+// Constants for the date conversions civil and daysOf. An era is the 400 years after which the Gregorian calendar
+// repeats.
 const (
 	daysPerEra     = 146097
-	daysBefore1970 = 719468 // from 0000-03-01
+	daysBefore1970 = 719468 // the number of days from 0000-03-01 to 1970-01-01
 )
 
-// parseDigits parses a non-empty string of ASCII digits.
+// parseDigits parses s as a decimal number. It returns false if s is empty or contains anything but ASCII digits, such
+// as a sign. It does not check for overflow.
 func parseDigits(s string) (n int, ok bool) {
 	for i := range len(s) {
 		if s[i] < '0' || s[i] > '9' {
@@ -88,8 +90,8 @@ func (d *Date) UnmarshalText(b []byte) error {
 	return unmarshal(d, b, ParseDate, "invalid date %q; write it like 2026-11-24")
 }
 
-// civil converts days since 1970-01-01 to year, month and day, for any value that a
-// count can reach.
+// civil converts a number of days since 1970-01-01 to a year, month and day. It also works for the very distant dates
+// that a huge time limit can produce.
 //
 // This is Howard Hinnant's algorithm civil_from_days. Its years begin in March, so that a leap day is the last day of
 // its year.
@@ -111,9 +113,10 @@ func civil(days int64) (int, time.Month, int) {
 	return int(year), time.Month(month), int(day)
 }
 
-// daysOf is the inverse of civil. month is 1 to 12.
+// daysOf converts a year, month (1 to 12) and day to the number of days since 1970-01-01. It is the inverse of civil. A
+// day past the end of the month continues into the next month.
 func daysOf(year, month, day int64) int64 {
-	if month <= 2 { // as in civil, a year begins in March
+	if month <= 2 { // treat March as the first month, so that a leap day is the last day of its year
 		year--
 		month += 12
 	}
@@ -125,8 +128,8 @@ func daysOf(year, month, day int64) int64 {
 	return era*daysPerEra + dayOfEra - daysBefore1970
 }
 
-// addMonths returns the same day number n months later, clamped to the month's last day:
-// 12 months after 29 February 2024 is 28 February 2025.
+// addMonths returns the date n months after a given date, both in days since 1970-01-01. If the resulting month is too
+// short, it returns that month's last day. For example, 12 months after 29 February 2024 is 28 February 2025.
 func addMonths(days, n int64) int64 {
 	year, month, day := civil(days)
 	target := int64(year)*12 + int64(month) - 1 + n // in months since January of the year 0
@@ -149,10 +152,12 @@ func floorDiv(a, b int64) int64 {
 
 func floorMod(a, b int64) int64 { return a - floorDiv(a, b)*b }
 
-// ParseInstant parses a date and time with optional seconds and offset:
-// "2026-03-02T08:30", "2026-03-02T08:30:15.25Z", "2026-03-02 08:30+07:00". Without an
-// offset the time is local to z. Digits past the microsecond are dropped. It returns false for any
-// other form, outside the years 1 to 9999, and for a local time that the clocks of z skip.
+// ParseInstant parses a date and time with optional seconds and offset, such as "2026-03-02T08:30",
+// "2026-03-02T08:30:15.25Z" or "2026-03-02 08:30+07:00". A time without an offset is read in the time zone z. The
+// result is in UTC, truncated to microseconds.
+//
+// It returns false for any other form, for a time outside the years 1 to 9999, and for a local time that does not exist
+// because the clocks go forward.
 func ParseInstant(s string, z Zone) (time.Time, bool) {
 	local, zone, ok := parseLocal(s, z)
 	if !ok || zone.skips(local) {
@@ -160,17 +165,20 @@ func ParseInstant(s string, z Zone) (time.Time, bool) {
 	}
 
 	at := zone.utc(local)
-	if at < minInstant-day || at > maxInstant { // without the day of margin that minInstant has
+	if at < minInstant-day || at > maxInstant { // minInstant-day is the start of the year 1
 		return time.Time{}, false
 	}
-	// The first instant of the year 1 is rejected too, because callers would take it for the zero time.
+	// Also reject the first instant of the year 1, because it is the zero time.Time, which callers treat as "no time".
 	t := time.UnixMicro(at).UTC()
 	return t, !t.IsZero()
 }
 
-// ParseMicros is like ParseInstant, but returns microseconds since 1970 and checks no bounds. Logs
-// use the year 1 for "unknown", which as a time.Time would look like the zero time. A skipped local
-// time maps to the end of the gap.
+// ParseMicros is like [ParseInstant], but returns Unix microseconds and is more lenient. It is for importing other
+// systems' event logs. Those may write the year 1 for "unknown", which as a time.Time would be mistaken for the zero
+// time.
+//
+// It does not check the range of years. If a local time does not exist because the clocks go forward, it returns the
+// moment at which they change.
 func ParseMicros(s string, z Zone) (micros int64, ok bool) {
 	local, z, ok := parseLocal(s, z)
 	if !ok {
@@ -179,8 +187,11 @@ func ParseMicros(s string, z Zone) (micros int64, ok bool) {
 	return z.utc(local), true
 }
 
-// parseLocal returns the local instant that s shows, and its zone: the offset in s, or else z. As RFC 3339 allows, "t"
-// and "z" may be in lower case, and a space may separate the date from the time.
+// parseLocal parses a date and time such as "2026-03-02T08:30+07:00", without converting it to UTC. It returns the
+// wall-clock time in microseconds since 1970, and the time zone to which that time belongs. The zone is the offset in
+// s, or z if s has no offset.
+//
+// As RFC 3339 allows, "T" and "Z" may be in lower case, and a space may separate the date from the time.
 func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
 		return 0, Zone{}, false
@@ -188,7 +199,7 @@ func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 
 	date, isDate := ParseDate(s[:10])
 	minutes, isTime := parseTimeOfDay(s[11:16])
-	// parseTimeOfDay accepts 24:00, which ends a session but is not the time of an instant.
+	// Reject 24:00, which parseTimeOfDay accepts because office hours may end then.
 	if !isDate || !isTime || minutes == minutesPerDay {
 		return 0, Zone{}, false
 	}
@@ -211,8 +222,9 @@ func parseLocal(s string, z Zone) (local int64, _ Zone, ok bool) {
 	return local, offset.Zone(), true
 }
 
-// parseSeconds consumes an optional prefix such as ":15.25" and returns it in
-// microseconds.
+// parseSeconds parses the optional seconds of a timestamp, such as ":15.25", at the start of s. It returns their value
+// in microseconds, and the rest of s. If s does not start with a colon, it returns 0 and all of s. It returns false if
+// the seconds are malformed.
 func parseSeconds(s string) (micros int64, rest string, ok bool) {
 	if !strings.HasPrefix(s, ":") {
 		return 0, s, true
@@ -233,7 +245,7 @@ func parseSeconds(s string) (micros int64, rest string, ok bool) {
 	}
 
 	digits := 0
-	unit := int64(100_000) // 0 after six digits, which drops the others
+	unit := int64(100_000) // reaches 0 after six digits, so further digits are ignored
 	for digits < len(fraction) && '0' <= fraction[digits] && fraction[digits] <= '9' {
 		micros += int64(fraction[digits]-'0') * unit
 		unit /= 10

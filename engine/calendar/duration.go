@@ -6,8 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// DurationText writes every measured duration that people read, to the nearest minute: "38 h" or "7 h 15 min". It
-// uses no days, because working days differ in length, and the parts of a delay must visibly add up.
+// DurationText formats a measured duration for display, rounded to the nearest minute, such as "38 h" or "7 h 15 min".
+// It never uses days, because working days differ in length, and readers must be able to add up the parts of a delay.
 func DurationText(d time.Duration) i18n.Text {
 	minutes := int(d.Round(time.Minute) / time.Minute)
 	switch {

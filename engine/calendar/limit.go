@@ -13,27 +13,33 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limit is an allowance of time: N units, at least 1. For SameDay, N may be 0 or 1,
-// which mean the same. CutOff is in minutes after local midnight, with 0 for none and
-// CutOffMidnight for 00:00. Only counts of dates may have a cut-off.
+// Limit is a time limit of N units, such as 3 working days. N must be at least 1, except that [SameDay] accepts 0 or 1,
+// which mean the same.
+//
+// CutOff is an optional time of day, such as 15:00. If it is set, a start at or after the cut-off, or on a day off, is
+// treated as received on the next working day. CutOff is in minutes after local midnight: 0 means no cut-off, and
+// [CutOffMidnight] means 00:00. A limit in hours or minutes cannot have a cut-off.
 type Limit struct {
-	// The JSON keys are hashed in register records and must not change.
+	// The JSON keys are hashed in the records of the configuration log, and must not change.
 	N      int64  `json:"N"`
 	Unit   Unit   `json:"Unit"`
 	Ending Ending `json:"Ending,omitzero"`
 	CutOff int    `json:"Cut"`
 }
 
-// Ending says how a count of dates ends, where a law departs from the calendar's rules. Hours and minutes ignore it.
+// Ending overrides the calendar's rules for when a limit expires. It is for procedures whose law has its own rules.
+// Limits in hours or minutes ignore Ending.
 type Ending struct {
-	AtMidnight   bool // a working day ends at 24:00, and not at closing time
-	RollsForward bool // a due date moves off a closed date, even in a calendar with NoRollForward
+	AtMidnight   bool // a working day ends at 24:00 instead of at closing time
+	RollsForward bool // a due date on a day off moves to the next working day, even if the calendar sets NoRollForward
 }
 
-// CutOffMidnight is the CutOff for 00:00. Every start is at or after it.
+// CutOffMidnight is the value of Limit.CutOff for a cut-off at 00:00, which is needed because 0 means no cut-off. Every
+// start misses this cut-off.
 const CutOffMidnight = -1
 
-// unitSpellings lists the units in which a limit may be written.
+// unitSpellings lists the English and Vietnamese unit names that [ParseLimit] accepts. Each name stands for a multiple
+// of a [Unit]: for example, a week is 7 times Day.
 //
 //i18n:keep vocabulary
 var unitSpellings = []struct {
@@ -52,12 +58,15 @@ var unitSpellings = []struct {
 	{"minute", "minutes", "phút", Minute, 1},
 }
 
-// ParseLimit parses a limit in English or Vietnamese, such as "3 working days", "same day
-// cut-off 15:00", "04 giờ làm việc", "0,5 ngày" or "1/4 ngày". The error is an *InputError.
+// ParseLimit parses a time limit in English or Vietnamese, such as "3 working days", "same day cut-off 15:00" or "04
+// giờ làm việc" (4 working hours). It returns an *InputError if s is invalid.
 //
-// A fraction of a day is counted in minutes, rounded up. A working day has 8 office hours. So does
-// a plain day if the amount is less than one, because offices do not work at night. Above that, a
-// plain day has 24 hours: "1,5 ngày" is 36 hours. Months have no fractions.
+// A fraction of a month is an error. A fractional number of days is converted to minutes, rounded up:
+//
+//   - "1.5 working days" is 12 working hours, because a working day counts as 8 hours.
+//   - "1.5 days" is 36 hours.
+//   - "0.5 days" is 4 working hours. Less than one day is always read as working time, because offices do not work at
+//     night.
 func ParseLimit(s string) (Limit, error) {
 	lengthText, cutOffText, hasCutOff := strings.Cut(cutOffWords.Replace(s), " cut-off ")
 	limit, ok := parseLength(lengthText)
@@ -75,7 +84,7 @@ func ParseLimit(s string) (Limit, error) {
 	return limit, limit.Check()
 }
 
-// parseLength parses a limit without its cut-off.
+// parseLength parses the part of a limit before any cut-off, such as "3 working days" or "same day".
 func parseLength(s string) (Limit, bool) {
 	//i18n:keep vocabulary
 	if s == "same day" || strings.EqualFold(s, "trong ngày") {
@@ -88,7 +97,8 @@ func parseLength(s string) (Limit, bool) {
 //i18n:keep vocabulary
 var cutOffWords = strings.NewReplacer(", giờ chốt ", " cut-off ", " giờ chốt ", " cut-off ")
 
-// parseAmount parses a number and the name of its unit, such as "1,5" and "ngày".
+// parseAmount returns the limit for a number and a unit name, such as "3" and "working days". It returns false if
+// either is invalid.
 func parseAmount(digits, word string) (Limit, bool) {
 	n, ok := parseNumber(digits)
 	if !ok {
@@ -106,12 +116,14 @@ func parseAmount(digits, word string) (Limit, bool) {
 
 var (
 	numberForm = regexp.MustCompile(`^([0-9]{1,19})(?:[.,]([0-9]{1,3})|/([0-9]{1,2}))?$`)
-	// groupedForm matches what may be thousands as well as decimals, such as 1.825.
+	// groupedForm matches an ambiguous number such as 1.825, whose dot or comma could mark either thousands or
+	// decimals.
 	groupedForm  = regexp.MustCompile(`^0*[1-9][0-9]*[.,][0-9]{3}$`)
 	fractionSign = strings.NewReplacer("½", "1/2", "¼", "1/4", "¾", "3/4")
 )
 
-// parseNumber parses "7", "07", "7,5", "7.5", "1/4" or "½". It rejects a number such as "1.825", which is ambiguous.
+// parseNumber parses a whole number, a decimal or a fraction, such as "07", "7,5", "7.5", "1/4" or "½". It rejects a
+// number such as "1.825", in which the dot could also be a thousands separator.
 func parseNumber(s string) (*big.Rat, bool) {
 	if utf8.RuneCountInString(s) == 1 { // "1½" must not become 11/2
 		s = fractionSign.Replace(s)
@@ -126,7 +138,7 @@ func parseNumber(s string) (*big.Rat, bool) {
 	decimals := match[2]
 	divisor := cmp.Or(match[3], "1"+strings.Repeat("0", len(decimals)))
 
-	// numberForm has admitted only digits, so neither conversion can fail.
+	// numberForm matches only digits here, so neither conversion can fail.
 	numerator, _ := new(big.Int).SetString(whole+decimals, 10)
 	denominator, _ := new(big.Int).SetString(divisor, 10)
 	if denominator.Sign() == 0 {
@@ -135,7 +147,9 @@ func parseNumber(s string) (*big.Rat, bool) {
 	return new(big.Rat).SetFrac(numerator, denominator), true
 }
 
-// limitOf returns the limit of n units, by the rule for fractions of [ParseLimit]. It may modify n.
+// limitOf returns a limit of n units, converting a fractional number of days to minutes. For example, 0.5 days becomes
+// 4 working hours, and 1.5 days becomes 36 hours; see [ParseLimit]. It returns false for a fraction of a month, or on
+// overflow. It may modify n.
 func limitOf(n *big.Rat, unit Unit) (Limit, bool) {
 	switch {
 	case n.IsInt() || unit.isDuration():
@@ -152,7 +166,8 @@ func limitOf(n *big.Rat, unit Unit) (Limit, bool) {
 	}
 }
 
-// roundedUpLimit returns the limit of n units, rounded up. It returns false if the number overflows.
+// roundedUpLimit returns a limit of n units, with n rounded up to a whole number. It returns false if that number
+// overflows an int64.
 func roundedUpLimit(n *big.Rat, unit Unit) (Limit, bool) {
 	whole, remainder := new(big.Int).QuoRem(n.Num(), n.Denom(), new(big.Int))
 	if remainder.Sign() > 0 {
@@ -161,13 +176,14 @@ func roundedUpLimit(n *big.Rat, unit Unit) (Limit, bool) {
 	return Limit{N: whole.Int64(), Unit: unit}, whole.IsInt64()
 }
 
-// ParseCutOff parses "00:00" to "23:59" into a value for Limit.CutOff.
+// ParseCutOff parses a time of day from "00:00" to "23:59" into a value for Limit.CutOff. The result is in minutes
+// after midnight, except that "00:00" gives [CutOffMidnight]. It returns false if s is invalid.
 func ParseCutOff(s string) (int, bool) {
 	minutes, ok := parseTimeOfDay(s)
 	if !ok || minutes == minutesPerDay {
 		return 0, false
 	}
-	if minutes == 0 { // a CutOff of 0 would mean none
+	if minutes == 0 { // a CutOff of 0 would mean no cut-off
 		return CutOffMidnight, true
 	}
 	return minutes, true
@@ -206,7 +222,8 @@ func (l Limit) String() string {
 	return s
 }
 
-// Text formats the limit for people, in hours or years if the number is whole.
+// Text formats the limit for display. Unlike [Limit.String], it is translated, and uses hours or years where they give
+// a whole number: 120 minutes is shown as "2 hours".
 func (l Limit) Text() i18n.Text {
 	if l.CutOff != 0 {
 		return i18n.T("%s, cut-off %s", l.lengthText(), l.cutOffText())
@@ -214,7 +231,7 @@ func (l Limit) Text() i18n.Text {
 	return l.lengthText()
 }
 
-// lengthText is Text without the cut-off.
+// lengthText formats the limit for display without its cut-off, as in "3 working days".
 func (l Limit) lengthText() i18n.Text {
 	// Hours are stored as minutes and years as months, so a whole number of them is shown in the larger unit. Weeks are
 	// stored as days too, but are not converted back: "2 weeks" is shown as "14 days".
@@ -243,14 +260,15 @@ func (l Limit) lengthText() i18n.Text {
 
 func (l Limit) cutOffText() string { return timeOfDayText(max(l.CutOff, 0)) }
 
-// Rule is a way of counting as the command line and JSON name it. A count of 1 equals Times Units.
+// Rule is a unit of time as users name it on the command line and in JSON, such as "weeks". Times and Unit give its
+// length: for "weeks", Times is 7 and Unit is [Day].
 type Rule struct {
 	Name  string
 	Unit  Unit
 	Times int64
 }
 
-// Rules lists all ways of counting, in the order of the help text.
+// Rules lists the units that [RuleLimit] accepts, in the order in which the help text shows them.
 var Rules = []Rule{
 	{"working_days", WorkingDay, 1},
 	{"working_hours", WorkingMinute, 60},
@@ -264,8 +282,9 @@ var Rules = []Rule{
 	{"same_day", SameDay, 1},
 }
 
-// RuleLimit returns the limit of n by the named rule. The error is an *InputError, also
-// if n overflows.
+// RuleLimit builds a time limit from a unit's name and a number, as given on the command line. For example,
+// RuleLimit("weeks", 2) returns a limit of 14 days. [Rules] lists the names. It returns an *InputError if the name is
+// unknown or n is out of range.
 func RuleLimit(name string, n int64) (Limit, error) {
 	i := slices.IndexFunc(Rules, func(rule Rule) bool { return rule.Name == name })
 	if i < 0 {
@@ -280,26 +299,28 @@ func RuleLimit(name string, n int64) (Limit, error) {
 	return limit, limit.Check()
 }
 
-// Unit is what a limit counts. The larger units of the procedure language are multiples
-// of these: a week is 7 days, a year 12 months, an hour 60 minutes.
+// Unit is the unit of time of a [Limit]. Larger units are stored as multiples: a week is 7 days, a year is 12 months,
+// and an hour is 60 minutes.
 type Unit uint8
 
 const (
-	// SameDay counts one open day, the start's own if that is still possible: Civil Status
-	// Law 2014 art. 5(3), Decree 23/2015/NĐ-CP art. 7.
+	// SameDay is due at closing time on the start date. If the start is too late for that, or on a day off, it is due
+	// on the next working day. Sources: Civil Status Law 2014 art. 5(3), Decree 23/2015/NĐ-CP art. 7.
 	SameDay Unit = iota + 1
-	// WorkingDay counts open days (ngày làm việc) after the start's date: Civil
-	// Code 2015 art. 147(2), (3), 148(1), (6).
+	// WorkingDay counts the days on which the office is open (ngày làm việc), beginning after the start date. Source:
+	// Civil Code 2015 art. 147(2), (3), 148(1), (6).
 	WorkingDay
-	// WorkingMinute counts minutes inside sessions (giờ làm việc) from the exact start: art.
-	// 147(1), and the practice of internal procedures.
+	// WorkingMinute counts the minutes within office hours (giờ làm việc) from the exact start time. Sources: Civil
+	// Code 2015 art. 147(1), and the practice of internal procedures.
 	WorkingMinute
-	// Day counts dates (ngày) to 24:00, moving off closed days: art. 148(1), (5), (6).
+	// Day counts calendar days (ngày), and is due at 24:00 on the last day. By default, a due date on a day off moves
+	// to the next working day. Source: Civil Code 2015 art. 148(1), (5), (6).
 	Day
-	// Month counts months (tháng) to the corresponding day or the month's last:
-	// art. 148(3), (4), (5).
+	// Month counts months (tháng). It is due on the same day of the month as the start, or on the last day of a month
+	// that is too short. Source: Civil Code 2015 art. 148(3), (4), (5).
 	Month
-	// Minute counts elapsed time (giờ, phút), without any calendar: art. 147(1).
+	// Minute counts elapsed time (giờ, phút), regardless of office hours and days off. Source: Civil Code 2015 art.
+	// 147(1).
 	Minute
 )
 
@@ -307,8 +328,8 @@ const (
 // "day", "month" or "minute". It returns "" for an invalid unit.
 func (u Unit) String() string { return u.info().name }
 
-// Kind is a family of units whose amounts can be added and compared. Kinds are never converted into
-// each other.
+// Kind groups the units whose amounts can be added and compared. For example, "same day" can be added to 2 working
+// days, because both units are of the kind [OpenDays]. There is no fixed conversion between kinds.
 type Kind uint8
 
 const (
@@ -327,7 +348,7 @@ const (
 // Kind returns the unit's kind, or 0 for an invalid unit.
 func (u Unit) Kind() Kind { return u.info().kind }
 
-// isDuration reports whether the unit measures time rather than counting dates.
+// isDuration reports whether the unit counts minutes, as opposed to whole dates.
 func (u Unit) isDuration() bool { return u == WorkingMinute || u == Minute }
 
 // IsWorkingTime reports whether the unit counts only the time in which offices are open.
@@ -342,7 +363,7 @@ func (u Unit) info() *unitInfo {
 }
 
 type unitInfo struct {
-	name             string // in journals and proofs
+	name             string // stored in journals and shown in proofs
 	kind             Kind
 	counting, source i18n.Text
 }
@@ -380,7 +401,7 @@ var unitInfos = [...]unitInfo{
 	},
 }
 
-// The legal sources for the two effects of a pause.
+// The legal sources for what a timer does after a pause: it either resumes or restarts from zero.
 var (
 	resumeSource  = i18n.T("after a pause, counting resumes where it stopped (as in Decree 155/2026/NĐ-CP art. 12)")
 	restartSource = i18n.T("once the supplement is received, counting restarts from zero (Decree 61/2018/NĐ-CP art. 19(4))")

@@ -5,17 +5,19 @@ import (
 	"strings"
 )
 
-// maxPooled is the number of different calendars at which a Pool forgets all.
+// maxPooled is the maximum number of calendars in a Pool. A full pool is emptied before another calendar is added.
 const maxPooled = 256
 
-// Pool lets calendars that differ only in their names share their memory, about 100 KB each. Most
-// districts of a province have such calendars. The zero value is ready. It is not safe for
-// concurrent use.
+// Pool is a cache that saves memory when many calendars differ only in their names, as those of a province's districts
+// usually do. Such calendars share their lookup tables, which take about 100 KB.
+//
+// The zero value is ready to use. A Pool is not safe for concurrent use.
 type Pool struct {
 	byRest map[string]*Calendar
 }
 
-// Read returns the calendar that [New] makes of the JSON of a [Data].
+// Read parses text as the JSON encoding of a [Data], and returns the same calendar as [New] would. If the pool has a
+// calendar that differs only in its name, the result shares that calendar's memory.
 func (p *Pool) Read(text string) (*Calendar, error) {
 	if c := p.renamed(text); c != nil {
 		return c, nil
@@ -30,7 +32,8 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 		return nil, err
 	}
 
-	// The zero Pool has no map yet. A full pool forgets everything, which bounds its memory.
+	// byRest is keyed by a calendar's JSON without its name. The zero Pool has no map yet. A full pool is emptied, to
+	// bound its memory.
 	if p.byRest == nil || len(p.byRest) == maxPooled {
 		p.byRest = map[string]*Calendar{}
 	}
@@ -38,9 +41,9 @@ func (p *Pool) Read(text string) (*Calendar, error) {
 	return c, nil
 }
 
-// renamed returns a copy of the pooled calendar whose JSON is text but for the name. The copy shares the index of the
-// original. renamed returns nil if there is no such calendar or the name has a fault, and the caller then reads the
-// text in full.
+// renamed is the fast path of [Pool.Read]. It looks for a cached calendar whose JSON equals text apart from the name,
+// and returns a shallow copy with the name from text. It returns nil if there is no match or the name is invalid. The
+// caller must then parse text in full.
 func (p *Pool) renamed(text string) *Calendar {
 	named, rest := cutName(text)
 	pooled := p.byRest[rest]
@@ -55,7 +58,7 @@ func (p *Pool) renamed(text string) *Calendar {
 	c := *pooled
 	c.data.Name = name
 	c.named = strings.Clone(named) // a substring would keep all of text in memory
-	// New has checked the rest, so only the name can fail.
+	// Only the new name can be invalid here, because New has already validated the rest of the data.
 	if err := checkData(&c.data); err != nil {
 		return nil
 	}
@@ -63,8 +66,9 @@ func (p *Pool) renamed(text string) *Calendar {
 	return &c
 }
 
-// parseCanonicalName returns the name in the first result of cutName. It returns false unless that JSON is exactly
-// what New would write, because a version is the hash of the canonical JSON.
+// parseCanonicalName extracts a calendar's name from the beginning of its JSON, such as `{"name":"england"`. It returns
+// false unless that text is exactly what json.Marshal would write, because a calendar's version is a hash of its
+// canonical JSON.
 func parseCanonicalName(named string) (string, bool) {
 	object := named + "}"
 	var fields struct {
@@ -81,7 +85,8 @@ func parseCanonicalName(named string) (string, bool) {
 	return fields.Name, string(canonical) == object
 }
 
-// cutName cuts the canonical JSON of a calendar after its name.
+// cutName splits the canonical JSON of a calendar after its first field, the name. For example, named is
+// `{"name":"england"` and rest begins with `,"edition":`. If text has no such field after the name, named is "".
 func cutName(text string) (named, rest string) {
 	i := max(0, strings.Index(text, `,"edition":`))
 	return text[:i], text[i:]

@@ -7,34 +7,38 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Question asks when a limit is due. After each pause the count resumes or, with
-// Restart, begins again.
+// Question is the input for computing a due date with [Calendar.Answer] or [Calendar.Proof]: a time limit, its start,
+// and the periods during which the timer was paused. After each pause, counting resumes where it stopped. If Restart is
+// set, counting begins again from zero instead.
 type Question struct {
 	Limit   Limit
 	Start   time.Time
 	Pauses  []Pause // in any order
 	Restart bool
-	// Running means that the question is about the timer of a case. Such a timer may start
-	// paused, whereas otherwise a pause must begin after Start. Its limit may also be an
-	// extended "same day" with N above 1, which counts N open days from the same base.
+	// Running is set if the question describes the timer of a real case, which needs laxer checks. Such a timer may
+	// start paused, so a pause may begin at or before Start. Its [SameDay] limit may have been extended, so N may be
+	// above 1, which means N working days.
 	Running bool
 }
 
-// Answer is the result of a Question. Expires is one Tick after Due, and both are zero while an
-// open pause defers the due time.
+// Answer is the due time computed for a [Question]. Due is the last time that is not late, and Expires is one [Tick]
+// later. Both are zero if the due time is not known yet, because the timer is still paused. Provisional is set if the
+// result depends on a year whose days off are not decided yet.
 type Answer struct {
 	Due         time.Time
 	Expires     time.Time
 	Provisional bool
 }
 
-// Answer answers a question, with its times truncated to microseconds. The error is an *InputError
-// or a *RangeError.
+// Answer computes when a time limit is due, taking its pauses into account. The times in q are truncated to
+// microseconds. It returns an *InputError if q is invalid, and a *RangeError if the count goes outside the dates that
+// the calendar covers.
 //
-// With Restart, each run is counted from the end of the pause that ended the previous
-// run, cut-off included (Decree 61/2018 art. 19(4)). A pause ends a run if it begins
-// before the run is due. A pause that covers the close (24:00) of the last date keeps
-// that date from counting, so it also begins before.
+// If q.Restart is set, a pause that begins before the due time makes the count start again when the pause ends. The
+// limit's cut-off time, if any, applies to that new start too (Decree 61/2018 art. 19(4)).
+//
+// For a limit in days or months, a day counts only if the timer is running when that day ends. So a pause that begins
+// just as the last day ends also restarts the count.
 func (c *Calendar) Answer(q Question) (Answer, error) {
 	runs, err := c.runs(&q)
 	if err != nil {
@@ -43,7 +47,9 @@ func (c *Calendar) Answer(q Question) (Answer, error) {
 	return c.answerOf(runs)
 }
 
-// answerOf combines the runs into an answer.
+// answerOf returns the due time of a timer, given its runs. A run is one count of the time limit, and there are several
+// only if a pause restarted the count from zero. The last run gives the due time. The answer is provisional if any run
+// depends on a year whose days off are not decided yet.
 func (c *Calendar) answerOf(runs []run) (Answer, error) {
 	answer := Answer{Due: runs[len(runs)-1].due}
 	if !answer.Due.IsZero() {
@@ -57,18 +63,22 @@ func (c *Calendar) answerOf(runs []run) (Answer, error) {
 	return answer, nil
 }
 
-// run is one count from a start, with the pauses inside it.
+// run is one count of a time limit from a start time. A timer has several runs only if it restarts from zero after a
+// pause.
 type run struct {
 	start       time.Time
 	pauses      []Pause
-	due         time.Time // zero if the count never reached its limit
+	due         time.Time // zero if a pause kept the count from reaching its limit
 	provisional bool
 }
 
-// runs truncates the instants of the question, replaces its pauses with the merged ones, and
-// returns its runs. There is one run unless pauses restart the count.
+// runs validates a question about a due time, and counts its time limit. Each count from a start time is called a run.
+// There is a single run, unless question.Restart makes the count start from zero after each pause.
+//
+// It also normalises the question in place: times are truncated to microseconds, and pauses are sorted and merged.
 func (c *Calendar) runs(question *Question) ([]run, error) {
-	// The timer of a case may have an extended "same day", whose N would fail the check.
+	// An officer may have extended the "same day" limit of a real case, which raises its N above 1. Check would reject
+	// that, so validate a copy in which N is capped.
 	limit := question.Limit
 	if question.Running && limit.Unit == SameDay {
 		limit.N = min(limit.N, 1)
@@ -84,13 +94,13 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 	}
 	question.Pauses = pauses
 
-	// restartedRuns would reject an extended "same day", but the questions about a case's timer do not set Restart.
+	// restartedRuns would reject an extended "same day" limit. That does not arise, because callers do not set both
+	// Running and Restart.
 	if question.Restart {
 		return c.restartedRuns(question)
 	}
 
-	// The count takes N from the question, because limit has lost the extension. A plain "same day" may have an N of
-	// 0, which means 1.
+	// Take N from the question, because limit.N was capped above. A plain "same day" may have an N of 0, which means 1.
 	end, err := c.count(limit, max(question.Limit.N, 1), question.Start, pauses, true)
 	if err != nil {
 		return nil, err
@@ -102,13 +112,14 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 	return []run{{start: question.Start, pauses: pauses, due: due, provisional: provisional}}, nil
 }
 
-// restartedRuns returns the runs of a question whose count begins again after each pause. No run follows one that
-// reaches its limit, or one that ends in an open pause.
+// restartedRuns counts a time limit that restarts from zero after each pause. Each count is called a run. The first run
+// begins at the timer's start, and each later run at the end of a pause. The list ends when a run reaches the limit, or
+// meets a pause that has not ended.
 func (c *Calendar) restartedRuns(question *Question) ([]run, error) {
 	var runs []run
 	start := question.Start
 	for _, pause := range question.Pauses {
-		// With a pause that never ends, the run has a due time only if it reaches its limit before the pause.
+		// Treat the pause as endless, so that the run gets a due time only if it reaches the limit before the pause.
 		endless := []Pause{{From: pause.From}}
 		due, provisional, err := c.Due(question.Limit, start, endless)
 		if err != nil {
@@ -129,41 +140,43 @@ func (c *Calendar) restartedRuns(question *Question) ([]run, error) {
 	return append(runs, run{start: start, due: due, provisional: provisional}), nil
 }
 
-// Proof explains a due date: what was counted, what was not and why, the rule, its source and the
-// calendar. It is meant for clerks and auditors, and its JSON is stable. Times are UTC.
+// Proof explains to officers and auditors how a due date was computed. It lists the days that counted and the days that
+// did not, and names the counting rule, its legal source and the calendar. Its JSON format is stable. All times are in
+// UTC.
 type Proof struct {
-	// Calendar is the version of the calendar that counted.
+	// Calendar is the version of the calendar that was used.
 	Calendar string `json:"calendar"`
 	// Offset is the offset of local time from UTC at Start, such as "+07:00".
 	Offset Offset `json:"offset"`
-	// Zone is the time zone of its dates and hours, such as "Europe/London", or its fixed offset.
+	// Zone is the time zone of the dates and hours in the proof, such as "Europe/London", or a fixed offset from UTC.
 	Zone Zone `json:"zone"`
 
 	// Limit is the time allowed, such as "3 working days".
 	Limit string `json:"limit"`
-	// Rule is how such a limit is counted, in a sentence.
+	// Rule describes in a sentence how this kind of limit is counted.
 	Rule i18n.Text `json:"rule"`
-	// Source is the legal provisions on which that rule rests; omitted outside Viet Nam.
+	// Source cites the law behind the rule. It is omitted outside Viet Nam, and if the rule departs from that law.
 	Source i18n.Text `json:"source,omitzero"`
-	// OnPause is what the count does after a pause.
+	// OnPause says what the count does after a pause: "resume" where it stopped, or "restart" from zero.
 	OnPause string `json:"on_supplement"`
-	// PauseSource is the legal provisions for that; omitted without pauses, and outside Viet Nam.
+	// PauseSource cites the law on how pauses are treated. It is omitted if there are no pauses, and outside Viet Nam.
 	PauseSource i18n.Text `json:"pause_source,omitzero"`
 
 	// Start is the time from which the limit counts.
 	Start time.Time `json:"start"`
-	// Due is the last time that is not late; null while an open pause defers it.
+	// Due is the last time that is not late. It is null if the due time is not known yet, because the timer is still
+	// paused.
 	Due *time.Time `json:"due"`
-	// Expires is the first time that is late, a microsecond after Due, or null.
+	// Expires is the first time that is late, one microsecond after Due. It is null if Due is null.
 	Expires *time.Time `json:"expires"`
-	// Provisional reports whether the count read a year whose days off are not decided yet.
+	// Provisional reports whether the result depends on a year whose days off are not decided yet.
 	Provisional bool `json:"provisional"`
 
-	// Pauses are the pauses in order, merged where they overlap; omitted if none.
+	// Pauses lists the pauses in chronological order. Overlapping pauses are merged.
 	Pauses []PauseProof `json:"pauses,omitempty"`
-	// Runs is the count; there are several only if pauses restart it.
+	// Runs shows the count date by date. There is more than one run only if a pause restarted the count.
 	Runs []RunProof `json:"runs"`
-	// Gross is the time from Start to Due, pauses included; omitted if unknown.
+	// Gross is the total time from Start to Due, including pauses. It is omitted if it is not known.
 	Gross *Gross `json:"gross,omitempty"`
 
 	limit Limit
@@ -175,74 +188,80 @@ const (
 	onPauseRestart = "restart" // the count begins again
 )
 
-// PauseProof is a pause and what it took from the count. A pause that restarts the count
-// takes nothing.
+// PauseProof describes one pause of a timer, and how much time the pause excluded from the count. No amount is given
+// for a pause that has not ended, or that restarts the count from zero.
 type PauseProof struct {
 	From time.Time  `json:"from"` // when the pause began
-	To   *time.Time `json:"to"`   // when it ended; null while it lasts
-	// Uncounted is the number of days at whose close (24:00) the timer did not run.
+	To   *time.Time `json:"to"`   // when the pause ended; null if it has not ended
+	// Uncounted is the number of days that did not count, because the timer was paused when they ended. It is set only
+	// for limits in days or months.
 	Uncounted int64 `json:"uncounted_days,omitempty"`
-	// Microseconds is the open or elapsed time that did not count.
+	// Microseconds is the working time or elapsed time that did not count. It is set only for limits in hours or
+	// minutes.
 	Microseconds int64 `json:"microseconds,omitempty"`
 }
 
-// RunProof is one count. A proof has several only if pauses restart the count.
+// RunProof shows, date by date, how a time limit was counted from one start time. A proof has several runs only if a
+// pause restarted the count from zero.
 type RunProof struct {
 	Start time.Time  `json:"start"`              // the time from which this run counts
 	Full  *time.Time `json:"full"`               // when the count reached its limit; null if it never did
 	Ended *time.Time `json:"ended_by,omitempty"` // the start of the pause that ended the run, if one did
-	// NotCounted is the date after which counting begins: the start's own, or the one to which a
-	// cut-off moved it. It is omitted for durations and same day.
+	// NotCounted is the date on which the case counts as received; counting begins on the next day. It is the start
+	// date, unless a cut-off moved it. It is omitted for "same day" and for limits in hours or minutes.
 	NotCounted *Date `json:"not_counted,omitempty"`
-	// Moved reports whether the start was after the cut-off, and so counts from a later date.
+	// Moved reports whether the case counts as received on the next working day. That happens only if the limit has a
+	// cut-off time, and the start either missed the cut-off or was on a day off.
 	Moved bool `json:"moved_by_cut_off,omitempty"`
-	// LastCounted is the closed date on which the count reached its limit, if the due date was
-	// moved off it.
+	// LastCounted is the day off on which the count reached its limit. It is set only if the due date was therefore
+	// moved to a working day.
 	LastCounted *Date `json:"moved_off,omitempty"`
-	// Steps are the dates of the run in order, grouped by how they were treated.
+	// Steps lists the dates of the run in order, grouped by how they were treated.
 	Steps []Step `json:"steps"`
 }
 
-// Gross is the time between the first start and the due date.
+// Gross is the total time from a timer's first start to its due time, including any pauses.
 type Gross struct {
-	OpenDays         int   `json:"open_days"`         // the number of days on which offices open, after the start's date
-	OpenMicroseconds int64 `json:"open_microseconds"` // the time within opening hours, in microseconds
-	Microseconds     int64 `json:"microseconds"`      // all the time that elapses, in microseconds
+	OpenDays         int   `json:"open_days"`         // the number of working days, not counting the start date
+	OpenMicroseconds int64 `json:"open_microseconds"` // the time within office hours, in microseconds
+	Microseconds     int64 `json:"microseconds"`      // the elapsed time, in microseconds
 }
 
-// The kinds of steps.
+// Values of Step.Kind, which says how a range of dates was treated when a due date was computed.
 const (
-	StepCounted = "counted" // dates or time that count
-	StepRest    = "rest"    // days of weekly rest
-	StepClosed  = "closed"  // closures, by name
-	StepPaused  = "paused"  // the timer did not run
-	StepOnward  = "onward"  // dates skipped to move the due date off a closed date
+	StepCounted = "counted" // dates or hours that count towards the limit
+	StepRest    = "rest"    // weekly days off, such as Sundays
+	StepClosed  = "closed"  // public holidays and other closures
+	StepPaused  = "paused"  // dates that do not count because the timer was paused
+	StepOnward  = "onward"  // dates added to move the due date from a day off to the next working day
 )
 
-// Step is a run of dates that are treated alike.
+// Step is one line in the explanation of a due date. It covers consecutive dates that were treated in the same way,
+// such as a weekend that did not count.
 type Step struct {
 	Kind string `json:"what"` // how the dates were treated
-	From Date   `json:"from"` // the first date of the run
-	To   Date   `json:"to"`   // the last date of the run
-	// Days is the number of days counted in this step. It is omitted if none were, and for
-	// durations.
+	From Date   `json:"from"` // the first date of the step
+	To   Date   `json:"to"`   // the last date of the step
+	// Days is the number of days that counted in this step. It is omitted if it is zero, and for limits in hours or
+	// minutes.
 	Days int64 `json:"days,omitempty"`
-	// SoFar is the number of days counted in the run up to and including this step. It is omitted
-	// for durations.
+	// SoFar is the running total of counted days, including this step. It is omitted if Days is omitted.
 	SoFar int64 `json:"so_far,omitempty"`
-	// Microseconds is the part of a duration counted in this step.
+	// Microseconds is the time that counted in this step, for a limit in hours or minutes.
 	Microseconds int64 `json:"microseconds,omitempty"`
-	// Hours are the sessions, or the parts of them that count, such as "08:00-12:00".
+	// Hours lists the periods of the day that counted, such as "08:00-12:00".
 	Hours []string `json:"hours,omitempty"`
-	// Title is the name of a closure or of a worked day. On a day of rest it says that counter hours do not count.
+	// Title is the name of a closure, or of a day off that was made a working day. If the office receives applicants on
+	// a weekly day off, Title says that those hours do not count.
 	Title i18n.Text `json:"title,omitzero"`
-	// Basis lists the legal provisions for that closure or worked day.
+	// Basis lists the legal provisions for the closure or the extra working day.
 	Basis []string `json:"basis,omitempty"`
 
-	closedHours []Session // the hours that a partial closure takes from an open date
+	closedHours []Session // the hours lost to a closure that covers only part of the day
 }
 
-// Proof answers a question and explains the answer. The error is that of Answer.
+// Proof computes a due time as [Calendar.Answer] does, and explains the result date by date. It returns the same errors
+// as Answer.
 func (c *Calendar) Proof(q Question) (Proof, error) {
 	runs, err := c.runs(&q) // also normalises q
 	if err != nil {
@@ -255,7 +274,9 @@ func (c *Calendar) Proof(q Question) (Proof, error) {
 	return c.explain(q, runs, answer), nil
 }
 
-// explain returns the proof for a normalised question, given its runs and its answer.
+// explain builds the date-by-date explanation of a due time that has already been computed. The runs are the counts of
+// the time limit: one from the start, and one for each restart after a pause. They must come from [Calendar.runs],
+// which also normalises the question.
 func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 	proof := Proof{
 		Calendar:    c.version,
@@ -278,7 +299,7 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 		proof.OnPause = onPauseRestart
 		pauseSource = restartSource
 	}
-	// Both sources cite Vietnamese decrees, so no other zone gets one.
+	// Both sources are Vietnamese decrees, so cite them only in Viet Nam.
 	if len(question.Pauses) > 0 && c.zone.IsVietnam() {
 		proof.PauseSource = pauseSource
 	}
@@ -287,7 +308,7 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 		walk := walk{calendar: c, limit: question.Limit, run: run}
 		runProof := walk.proof()
 
-		// Where pauses restart the count, run i either reaches its limit or is ended by pause i.
+		// If pauses restart the count, run i either reaches its limit or is ended by pause i.
 		if question.Restart && run.due.IsZero() {
 			runProof.Ended = nilIfZero(question.Pauses[i].From)
 		}
@@ -300,7 +321,8 @@ func (c *Calendar) explain(question Question, runs []run, answer Answer) Proof {
 	return proof
 }
 
-// counting describes how the calendar counts a limit.
+// counting returns a sentence that tells users how a time limit is counted, such as which days count and when the last
+// day ends. The sentence is part of a [Proof], the explanation of a due date.
 func (c *Calendar) counting(limit Limit) i18n.Text {
 	u := limit.Unit
 	switch {
@@ -316,8 +338,11 @@ func (c *Calendar) counting(limit Limit) i18n.Text {
 	return i18n.T("%s or, if that is a day off, on the next working day", u.info().counting)
 }
 
-// source names the provisions on which the counting of a limit rests. The package comment lists
-// them. They are Vietnamese law, so they say nothing of other countries or other rules.
+// source cites the Vietnamese law that says how the limit is counted. It returns the zero Text if the calendar is not
+// in Viet Nam's time zone.
+//
+// It also returns the zero Text if the count departs from that law. That is so if a due date may stay on a day off, or
+// if working days end at midnight instead of at closing time.
 func (c *Calendar) source(limit Limit) i18n.Text {
 	u := limit.Unit
 	staysOnDayOff := !c.rollsForward(limit.Ending) && (u == Day || u == Month)
@@ -328,7 +353,7 @@ func (c *Calendar) source(limit Limit) i18n.Text {
 	return u.info().source
 }
 
-// nilIfZero makes the zero instant null in JSON.
+// nilIfZero returns a pointer to t, or nil if t is zero, so that a zero time is encoded as null in JSON.
 func nilIfZero(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
@@ -336,13 +361,13 @@ func nilIfZero(t time.Time) *time.Time {
 	return &t
 }
 
-// gross measures from start to due without subtracting pauses. It returns nil if there
-// is no due or the calendar does not cover the interval.
+// gross returns the total time from start to due, without subtracting pauses. It returns nil if due is zero, or if the
+// calendar does not cover the whole period.
 func (c *Calendar) gross(start, due time.Time) *Gross {
 	if due.IsZero() {
 		return nil
 	}
-	last := due.Add(-Tick) // 24:00 belongs to the day it ends
+	last := due.Add(-Tick) // a due time of 24:00 belongs to the day that it ends
 	if !c.covers(dayOf(c.local(start))) || !c.covers(dayOf(c.local(last))) {
 		return nil
 	}
@@ -358,26 +383,28 @@ func (c *Calendar) gross(start, due time.Time) *Gross {
 	}
 }
 
-// pauseProof computes what one pause took from the count before the due.
+// pauseProof describes one pause of a timer, including how many days or how much time the pause excluded from the
+// count. The due parameter is the timer's due time, or zero if that is not known yet.
 func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) PauseProof {
 	proof := PauseProof{From: pause.From, To: nilIfZero(pause.To)}
-	// An open pause has no length yet, and a pause that restarts the count takes nothing from it.
+	// A pause that has not ended has no length yet. If pauses restart the count from zero, their length is not
+	// subtracted from anything.
 	if pause.Open() || question.Restart {
 		return proof
 	}
 
-	// Only the part of the pause between the start and the due time takes anything from the count.
+	// Only the part of the pause between the start and the due time affects the count.
 	start := c.local(question.Start)
 	from := max(c.local(pause.From), start)
 	to := c.local(pause.To)
-	if !due.IsZero() { // zero if a later pause is still open
-		to = min(to, c.local(due)) // for a pause after the due time, the interval is then empty, and nothing is taken
+	if !due.IsZero() { // due is zero if a later pause has not ended
+		to = min(to, c.local(due)) // this makes the interval empty if the pause begins after the due time
 	}
 
 	switch question.Limit.Unit {
 	case WorkingMinute:
 		proof.Microseconds = max(c.openTimeBefore(to)-c.openTimeBefore(from), 0)
-	case Minute: // the same part, but in UTC, because a change of the clocks does not affect elapsed time
+	case Minute: // use UTC, because daylight saving does not affect elapsed time
 		end := pause.To
 		if !due.IsZero() && due.Before(end) {
 			end = due
@@ -389,11 +416,14 @@ func (c *Calendar) pauseProof(question Question, pause Pause, due time.Time) Pau
 	return proof
 }
 
-// uncountedDays returns how many days a pause in [from, to) takes from a count of dates that begins at start. All
-// three are local instants.
+// uncountedDays returns how many days one pause excluded from a limit in days or months. A day is excluded if the timer
+// is paused when the day ends.
+//
+// The start parameter is the timer's start, and the pause is the interval [from, to). All three times are local, in
+// microseconds since 1970.
 func (c *Calendar) uncountedDays(limit Limit, start, from, to int64) int64 {
 	base, _, err := c.baseDate(limit, start)
-	if err != nil { // the count itself would have failed
+	if err != nil { // cannot happen, because computing the due time would have failed first
 		return 0
 	}
 

@@ -7,23 +7,26 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// walk goes through a run date by date and records the steps of its proof.
+// walk builds the explanation of a due date. It visits each date of a run (one count of a time limit from a start
+// time), and records in steps whether the date counted and why.
 type walk struct {
 	calendar   *Calendar
 	limit      Limit
 	run        run
 	steps      []Step
-	soFar      int64 // days counted up to the current date
-	pastPauses int   // pauses that ended before the current date
+	soFar      int64 // the number of days counted so far
+	pastPauses int   // the number of pauses that ended before the current date
 }
 
-// longDays is the length of a run above which counted days are grouped by month.
+// longDays is the number of days above which a proof groups its counted working days by month, instead of listing each
+// day.
 const longDays = 100
 
-// proof walks through the whole run and returns its proof, without Ended.
+// proof returns the date-by-date explanation of one count of a time limit, from its start to its due time. If a pause
+// restarted the count, the caller must record that in the result's Ended field.
 func (w *walk) proof() RunProof {
 	proof := RunProof{Start: w.run.start, Full: nilIfZero(w.run.due)}
-	w.steps = []Step{} // not null in JSON
+	w.steps = []Step{} // encoded as [] instead of null in JSON
 	start := w.calendar.local(w.run.start)
 	if w.limit.Unit.isDuration() {
 		w.addDurations(start)
@@ -32,10 +35,10 @@ func (w *walk) proof() RunProof {
 	}
 
 	base, _, err := w.calendar.baseDate(w.limit, start)
-	if err != nil { // the count itself would have failed
+	if err != nil { // cannot happen, because computing the due time would have failed first
 		return proof
 	}
-	// For "same day" the start's own date may count, so the proof names no date as uncounted.
+	// For "same day" the start date itself may count, so NotCounted stays nil.
 	if w.limit.Unit != SameDay {
 		proof.NotCounted = new(Date(base))
 		proof.Moved = base != dayOf(start)
@@ -43,14 +46,15 @@ func (w *walk) proof() RunProof {
 
 	w.addDates(base, w.lastDate())
 	proof.Steps = w.steps
-	// Onward steps begin on the day after the last counted date, which the proof names as the day off that was left.
+	// If the limit ran out on a day off, the last step covers the dates that were added to reach a working day. The day
+	// off is the date just before that step.
 	if last := w.lastStep(); last != nil && last.Kind == StepOnward {
 		proof.LastCounted = new(last.From - 1)
 	}
 	return proof
 }
 
-// lastStep returns the step that was added last, or nil.
+// lastStep returns the most recently added step, or nil if there are no steps yet.
 func (w *walk) lastStep() *Step {
 	if len(w.steps) == 0 {
 		return nil
@@ -58,11 +62,11 @@ func (w *walk) lastStep() *Step {
 	return &w.steps[len(w.steps)-1]
 }
 
-// lastDate returns the date on which the walk ends: the due's, or the one on which the
-// timer stopped for good.
+// lastDate returns the last date to show in the explanation of a due date, in days since 1970. That is the due date, if
+// there is one. If a pause kept the count from reaching its limit, it is the date on which that pause began.
 func (w *walk) lastDate() int64 {
 	if !w.run.due.IsZero() {
-		return dayOf(w.calendar.local(w.run.due) - 1) // 24:00 belongs to the day it ends
+		return dayOf(w.calendar.local(w.run.due) - 1) // a due time of 24:00 belongs to the day that it ends
 	}
 	if n := len(w.run.pauses); n > 0 {
 		return dayOf(w.calendar.local(w.run.pauses[n-1].From))
@@ -70,7 +74,8 @@ func (w *walk) lastDate() int64 {
 	return dayOf(w.calendar.local(w.run.start))
 }
 
-// position returns where an instant lies on the walk: in local time, but for elapsed time in UTC.
+// position converts t to microseconds since 1970, on the time scale in which the limit is counted. That scale is local
+// time, except that a limit in elapsed minutes uses UTC, so that daylight saving does not affect it.
 func (w *walk) position(t time.Time) int64 {
 	if w.limit.Unit == Minute {
 		return t.UnixMicro()
@@ -78,8 +83,9 @@ func (w *walk) position(t time.Time) int64 {
 	return w.calendar.local(t)
 }
 
-// pausesFrom returns the pauses that have not ended at a position. Successive
-// calls must not go back in time.
+// pausesFrom returns the timer's pauses that end after the given time, or that have no end. The time is in microseconds
+// since 1970, as returned by [walk.position]. It must not decrease from one call to the next, because earlier pauses
+// are skipped for good.
 func (w *walk) pausesFrom(position int64) []Pause {
 	for w.pastPauses < len(w.run.pauses) {
 		pause := w.run.pauses[w.pastPauses]
@@ -91,13 +97,17 @@ func (w *walk) pausesFrom(position int64) []Pause {
 	return w.run.pauses[w.pastPauses:]
 }
 
-// isPaused reports whether the timer is paused at the local instant.
+// isPaused reports whether the timer is paused at a local time, given in microseconds since 1970. The time must not
+// decrease from one call to the next.
 func (w *walk) isPaused(local int64) bool {
 	pauses := w.pausesFrom(local)
 	return len(pauses) > 0 && w.calendar.local(pauses[0].From) <= local
 }
 
-// addDates adds the steps for the dates after base, up to and including last.
+// addDates explains, date by date, how a limit in days or months was counted. It appends the lines of the explanation
+// to w.steps. Similar consecutive dates, such as a weekend, share one line.
+//
+// It covers the dates from base+1 to last inclusive, in days since 1970.
 func (w *walk) addDates(base, last int64) {
 	isLong := last-base > longDays
 	need := w.datesNeeded(base)
@@ -113,13 +123,17 @@ func (w *walk) addDates(base, last int64) {
 		prev.Days += step.Days
 		prev.SoFar = step.SoFar
 		if step.Kind == StepCounted && w.limit.Unit.Kind() == OpenDays {
-			prev.Hours = nil // they were those of a single date
+			prev.Hours = nil // the hours described only the first date
 		}
 	}
 }
 
-// datesNeeded returns how many dates the limit needs. For open days it sets no bound,
-// because their count ends with the walk.
+// datesNeeded returns the length of a limit in calendar days or months, as a number of days after the base date. For
+// example, one month from 15 April is 30 days.
+//
+// If such a limit runs out on a day off, the due date may move to the next working day. The caller uses the result to
+// recognise those extra dates. A limit in working days has no extra dates, so the result is then a number too large to
+// reach.
 func (w *walk) datesNeeded(base int64) int64 {
 	switch w.limit.Unit {
 	case Day:
@@ -130,17 +144,18 @@ func (w *walk) datesNeeded(base int64) int64 {
 	return 1 << 62
 }
 
-// dateStep returns the step for the next date of the walk, and adds that date to the count if it counts towards the
-// limit. need is the result of datesNeeded.
+// dateStep returns the line (step) for one date in the explanation of a due date. The step says whether the date counts
+// towards the time limit. It must be called for each date in order, because it keeps a running total in w.soFar. The
+// need parameter is the length of the limit in counted days.
 func (w *walk) dateStep(date, need int64) Step {
 	step := Step{From: Date(date), To: Date(date)}
-	if w.soFar == need { // the walk goes on only because the due date was moved off a closed date
+	if w.soFar == need { // the limit ran out on a day off, and this date only leads to the next working day
 		step.Kind = StepOnward
 		return step
 	}
 
-	// A limit in days or months counts every date, open or closed, at whose 24:00 the timer runs. One in working days
-	// or "same day" counts an open day at whose close the timer runs.
+	// For a limit in calendar days or months, a date counts if the timer is running at 24:00. For working days and
+	// "same day", only a working day counts, and the timer must be running when that day ends.
 	if w.limit.Unit.Kind() != OpenDays {
 		if w.isPaused((date + 1) * day) {
 			step.Kind = StepPaused
@@ -166,7 +181,8 @@ func (w *walk) dateStep(date, need int64) Step {
 	return step
 }
 
-// countDay counts the single date of a step.
+// countDay records that a date counts towards the time limit. It increments the running total of days, and marks the
+// date's line (step) in the explanation as counted.
 func (w *walk) countDay(step *Step) {
 	w.soFar++
 	step.Kind = StepCounted
@@ -174,7 +190,9 @@ func (w *walk) countDay(step *Step) {
 	step.SoFar = w.soFar
 }
 
-// explainHours notes why an open date does not have the usual hours of its weekday.
+// explainHours says why a working day has unusual hours, in the explanation of a due date. The day may be partly
+// closed, or may be a day off that was made a working day. The reason and its legal basis are added to the day's line
+// (step). An ordinary working day is left unchanged.
 func (w *walk) explainHours(step *Step) {
 	if closure, ok := w.calendar.closureOn(step.From); ok {
 		step.Title = closure.Title
@@ -186,7 +204,11 @@ func (w *walk) explainHours(step *Step) {
 	}
 }
 
-// explainClosed notes why a date has no sessions.
+// explainClosed says why a date has no working hours, in the explanation of a due date. It marks the date's line (step)
+// as a closure, such as a public holiday, or else as a weekly day off.
+//
+// The public counter may open on a weekly day off, such as Saturday morning. The line then notes that those hours do
+// not count.
 func (w *walk) explainClosed(step *Step) {
 	step.Kind = StepRest
 	if len(w.calendar.CounterHours(step.From)) > 0 {
@@ -200,7 +222,11 @@ func (w *walk) explainClosed(step *Step) {
 	}
 }
 
-// canMerge reports whether a date's step continues the previous step.
+// canMerge reports whether two consecutive lines (steps) in the explanation of a due date can be shown as one. They
+// must have the same kind, title and legal basis.
+//
+// Working days that counted normally stay separate, so that each can show its hours. The caller sets isLong if the
+// explanation spans many days. Those of the same month are then merged, to keep it short.
 func (w *walk) canMerge(prev, next Step, isLong bool) bool {
 	if prev.Kind != next.Kind || prev.Title != next.Title {
 		return false
@@ -215,23 +241,23 @@ func (w *walk) canMerge(prev, next Step, isLong bool) bool {
 		return true
 	}
 
-	// Each date has a step of its own for its hours. Only a long run groups such dates, by month.
 	prevYear, prevMonth, _ := prev.From.Civil()
 	nextYear, nextMonth, _ := next.From.Civil()
 	return isLong && prevYear == nextYear && prevMonth == nextMonth
 }
 
-// addDurations adds the steps of a limit in minutes, from the local instant start. Working minutes are walked date by
-// date.
+// addDurations explains how a limit in hours or minutes was counted, and appends the lines of the explanation to
+// w.steps. A limit in working time is explained date by date. A limit in elapsed time gets a single line. The start is
+// a local time, in microseconds since 1970.
 func (w *walk) addDurations(start int64) {
 	stopped := w.run.due
-	if stopped.IsZero() { // the last pause is open
+	if stopped.IsZero() { // there is no due time, because the last pause has not ended
 		stopped = w.run.pauses[len(w.run.pauses)-1].From
 	}
 	end := w.calendar.local(stopped)
 
 	if w.limit.Unit == Minute {
-		// Elapsed time ignores opening hours, so it is one step, from which the pauses are left out.
+		// Elapsed time ignores office hours, so one step covers all of it, except for the pauses.
 		step := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
 		w.addUnpaused(&step, w.position(w.run.start), w.position(stopped))
 		if step.Microseconds == 0 { // the timer of a case may start paused
@@ -246,7 +272,7 @@ func (w *walk) addDurations(start int64) {
 	for date := dayOf(start); date <= dayOf(end-1); date++ {
 		step := w.openTimeStep(date, start, end)
 		if step.Kind == StepPaused && date == dayOf(start) && w.calendar.closeOf(date) <= start {
-			continue // nothing was paused: that day had closed when the run started
+			continue // not really paused: the office had already closed when the timer started
 		}
 
 		prev := w.lastStep()
@@ -256,12 +282,15 @@ func (w *walk) addDurations(start int64) {
 		}
 		prev.To = step.To
 		prev.Microseconds += step.Microseconds
-		prev.Hours = nil // they were those of a single date
+		prev.Hours = nil // the hours described only the first date
 	}
 }
 
-// openTimeStep returns the step for one date of a count of working minutes, which runs between the local instants
-// start and end. An open date on which nothing counts is shown as paused.
+// openTimeStep returns the line (step) for one date in the explanation of a limit in working hours or minutes. The step
+// shows the office hours during which the timer was running. If there are none on a working day, the step is marked as
+// paused.
+//
+// The start and end parameters bound the whole count. Both are local times, in microseconds since 1970.
 func (w *walk) openTimeStep(date, start, end int64) Step {
 	step := Step{From: Date(date), To: Date(date), Kind: StepCounted}
 	sessions := w.calendar.hoursOf(date)
@@ -281,7 +310,8 @@ func (w *walk) openTimeStep(date, start, end int64) Step {
 	return step
 }
 
-// addUnpaused adds to a step the parts of [from, to) that are outside the pauses.
+// addUnpaused adds the period [from, to), minus any pauses, to a line (step) in the explanation of a due date. Both
+// times are in microseconds since 1970, as returned by [walk.position].
 func (w *walk) addUnpaused(step *Step, from, to int64) {
 	for _, pause := range w.pausesFrom(from) {
 		pausedAt := w.position(pause.From)
@@ -298,7 +328,8 @@ func (w *walk) addUnpaused(step *Step, from, to int64) {
 	w.addPart(step, from, to)
 }
 
-// addPart counts the positions [from, to) in a step, unless that interval is empty.
+// addPart records that the period [from, to) counts towards the time limit. It adds the length to step.Microseconds,
+// and a text such as "08:00-12:00" to step.Hours. An empty period is ignored.
 func (w *walk) addPart(step *Step, from, to int64) {
 	if from >= to {
 		return
@@ -307,11 +338,14 @@ func (w *walk) addPart(step *Step, from, to int64) {
 	step.Hours = append(step.Hours, w.wallClock(from, step)+"-"+w.wallClock(to, step))
 }
 
-// wallClock formats a position as a time of day, with its date if the step has
-// several dates. The end of a single date is 24:00.
+// wallClock formats a time for a line (step) in the explanation of a due date, such as "08:30". If the step covers
+// several dates, the date is included, as in "2026-03-02 08:30". Otherwise midnight at the end of the step's date is
+// written as "24:00".
+//
+// The time is in microseconds since 1970, as returned by [walk.position].
 func (w *walk) wallClock(position int64, step *Step) string {
 	local := position
-	if w.limit.Unit == Minute { // its positions are in UTC
+	if w.limit.Unit == Minute { // for elapsed time, position is in UTC
 		local += w.calendar.zone.lastShift(position).after
 	}
 

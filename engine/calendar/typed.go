@@ -23,13 +23,14 @@ var (
 	timeDate  = regexp.MustCompile(`^` + typedTime + `,? +(` + typedDate + `)$`)
 )
 
-// FullYear returns the year that two digits stand for, from 1969 to 2068, as in POSIX.
+// FullYear expands a two-digit year to a year from 1969 to 2068, as POSIX does. For example, 26 becomes 2026, and 75
+// becomes 1975.
 func FullYear(twoDigits int) int { return 1969 + (twoDigits+31)%100 }
 
-// DateOrder is the order in which people write the parts of a date. Its text is dmy, mdy or ymd.
+// DateOrder is the order in which people write the day, month and year of a date. As text it is "dmy", "mdy" or "ymd".
 type DateOrder uint8
 
-// The orders, with the way in which each writes 7 April 2026.
+// The date orders. The examples show how each order writes 7 April 2026.
 const (
 	DayFirst   DateOrder = iota // 07/04/2026
 	MonthFirst                  // 04/07/2026
@@ -42,7 +43,7 @@ var dateOrders = [...]struct{ name, date, day string }{
 	YearFirst:  {name: "ymd", date: "2006-01-02", day: "01-02"},
 }
 
-// MarshalText returns dmy, mdy or ymd. The error is an *InputError.
+// MarshalText returns "dmy", "mdy" or "ymd". It returns an *InputError if o is not a valid order.
 func (o DateOrder) MarshalText() ([]byte, error) {
 	if int(o) >= len(dateOrders) {
 		return nil, errDateOrder()
@@ -50,7 +51,7 @@ func (o DateOrder) MarshalText() ([]byte, error) {
 	return []byte(dateOrders[o].name), nil
 }
 
-// UnmarshalText reads dmy, mdy or ymd. The error is an *InputError.
+// UnmarshalText parses "dmy", "mdy" or "ymd". It returns an *InputError for any other text.
 func (o *DateOrder) UnmarshalText(b []byte) error {
 	for i, known := range dateOrders {
 		if known.name == string(b) {
@@ -65,8 +66,9 @@ func errDateOrder() error {
 	return inputError("the order of dates must be dmy, mdy or ymd")
 }
 
-// Format is [time.Time.Format] for the local time of t. In the layout, {date} stands for the date and {day} for the
-// date without its year, both in the zone's order: "{date} 15:04".
+// Format converts t to the zone's local time, and formats it as [time.Time.Format] does. The layout may also contain
+// {date} for the full date, and {day} for the date without its year. Both follow the zone's [DateOrder]. For example,
+// "{date} 15:04" gives "07/04/2026 08:30" if the day comes first.
 func (z Zone) Format(t time.Time, layout string) string {
 	order := &dateOrders[z.dates]
 	layout = strings.Replace(layout, "{date}", order.date, 1)
@@ -74,17 +76,19 @@ func (z Zone) Format(t time.Time, layout string) string {
 	return z.Local(t).Format(layout)
 }
 
-// FormatDate formats a date in the zone's order.
+// FormatDate formats a date in the zone's [DateOrder], such as "07/04/2026" or "2026-04-07".
 func (z Zone) FormatDate(d Date) string {
 	year, month, day := d.Civil()
 	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC).Format(dateOrders[z.dates].date)
 }
 
-// ParseTypedDate is [Zone.ParseDate] where no calendar is known, and so the day comes first.
+// ParseTypedDate parses a date that a person has typed, such as "09/03/2026" (day first) or "2026-03-09". Use
+// [Zone.ParseDate] instead if the local order of day and month is known.
 func ParseTypedDate(s string) (Date, bool) { return Zone{}.ParseDate(s) }
 
-// ParseDate parses a date as people type it: 2026-03-09, or in the zone's order, such as 09/03/2026 or 9.3.26. Where
-// the year comes first, it must have four digits. See [FullYear].
+// ParseDate parses a date that a person has typed, and reports whether it is valid. It always accepts a date that
+// begins with a four-digit year, such as "2026-03-09". It also accepts the zone's [DateOrder], such as "09/03/2026" or
+// "9.3.26" if the day comes first. A two-digit year is expanded by [FullYear].
 func (z Zone) ParseDate(s string) (Date, bool) {
 	year, month, day := z.splitTypedDate(strings.TrimSpace(i18n.Plain(s)))
 	if n, ok := parseDigits(year); ok && len(year) == 2 {
@@ -93,7 +97,9 @@ func (z Zone) ParseDate(s string) (Date, bool) {
 	return ParseDate(fmt.Sprintf("%s-%02s-%02s", year, month, day))
 }
 
-// splitTypedDate returns the digits of the parts of a date, or empty strings if the zone does not accept its form.
+// splitTypedDate splits a date such as "2026-03-09" or "9/3/26" into its year, month and day. If the year comes last,
+// the zone's [DateOrder] decides which number is the day. It returns empty strings if the zone does not accept the
+// format.
 func (z Zone) splitTypedDate(s string) (year, month, day string) {
 	if match := yearFirst.FindStringSubmatch(s); match != nil {
 		return match[1], match[2], match[3]
@@ -110,14 +116,16 @@ func (z Zone) splitTypedDate(s string) (year, month, day string) {
 	}
 }
 
-// ParseTypedInstant is [ParseInstant] that also accepts a date of [Zone.ParseDate] with a local
-// time before or after it: 9/3/26 8:05 or 8h05 09/03/2026.
+// ParseTypedInstant parses a date and time that a person has typed, such as "9/3/26 8:05" or "8h05 09/03/2026". The
+// time is local to the given zone. It accepts every date that [Zone.ParseDate] does, and every format of
+// [ParseInstant]. It returns false if s is invalid.
 func ParseTypedInstant(s string, z Zone) (time.Time, bool) {
 	return ParseInstant(standardInstant(s, z), z)
 }
 
-// CheckSkipped returns an *InputError if s is written as [ParseTypedInstant] expects, but is a local time that the
-// clocks of z skip. For any other text it returns nil.
+// CheckSkipped returns an *InputError if s is a well-formed local time that does not exist in z, because the clocks go
+// forward for daylight saving. For any other text it returns nil. Use it to give a clearer message when
+// [ParseTypedInstant] rejects s.
 func CheckSkipped(s string, z Zone) error {
 	local, zone, ok := parseLocal(standardInstant(s, z), z)
 	if ok && zone.skips(local) {
@@ -126,11 +134,14 @@ func CheckSkipped(s string, z Zone) error {
 	return nil
 }
 
-// standardInstant rewrites a typed instant for [ParseInstant]. Any other text is only made plain and trimmed.
+// standardInstant converts a date and time that a person has typed into the format of [ParseInstant]. For example,
+// "8h05 9/3/26" becomes "2026-03-09T08:05" if z writes the day first. Any other text is only trimmed and passed through
+// [i18n.Plain].
 func standardInstant(s string, z Zone) string {
 	s = strings.TrimSpace(i18n.Plain(s))
 
-	// typedTime has two groups for the minutes, after ":" and after "h". At most one of them matches.
+	// Each pattern has two groups for the minutes: one for the form "8:05", and one for "8h05". At most one of them
+	// matches, so they can be concatenated.
 	var typed, hour, minutes string
 	if match := dateTime.FindStringSubmatch(s); match != nil {
 		typed = match[1]
@@ -142,7 +153,7 @@ func standardInstant(s string, z Zone) string {
 		typed = match[4]
 	}
 
-	// If neither form matched, typed is empty and fails here too. ParseInstant then judges the text as it stands.
+	// If neither pattern matched, typed is empty, so ParseDate fails and s is returned as it is.
 	date, ok := z.ParseDate(typed)
 	if !ok {
 		return s

@@ -6,20 +6,21 @@ import (
 	"time"
 )
 
-// Zone is a local time: an offset from UTC and, where clocks change, its changes. It reads no
-// zone database. Get one from [Calendar.Zone] or [Offset.Zone]. The zero Zone is UTC.
+// Zone is a time zone: an offset from UTC, and a list of changes to that offset, such as those for daylight saving.
+// Unlike [time.Location], it never reads a time zone database. Get a Zone from [Calendar.Zone] or [Offset.Zone]. The
+// zero Zone is UTC.
 //
-// A skipped local time means the time of the change. A repeated one means its first occurrence.
-// Before the first change and after the last, the offset stays.
+// If the clocks skip a local time, that time stands for the moment of the change. If they show a local time twice, it
+// stands for the first occurrence. The offset is constant before the first change and after the last change.
 //
 // The zone of a calendar also formats and parses dates in that calendar's [DateOrder].
 type Zone struct {
-	offset Offset // before the first change
+	offset Offset // the offset before the first change
 	named  *namedZone
 	dates  DateOrder
 }
 
-// Equal reports whether two zones have the same name, offset and changes.
+// Equal reports whether two zones have the same name, the same initial offset and the same changes of offset.
 func (z Zone) Equal(other Zone) bool {
 	if z.offset != other.offset {
 		return false
@@ -35,10 +36,11 @@ type namedZone struct {
 	changes []shift
 }
 
-// shift is a ClockChange in microseconds.
+// shift is a change of a zone's offset from UTC, such as the start of summer time. All of its fields are in
+// microseconds.
 type shift struct {
-	at            int64 // since 1970 UTC
-	before, after int64 // the offsets from UTC
+	at            int64 // the time of the change, since 1970 UTC
+	before, after int64 // the offsets from UTC before and after the change
 }
 
 // ClockChange is a change of a zone's offset, such as the start of summer time.
@@ -47,10 +49,10 @@ type ClockChange struct {
 	Offset Offset    `json:"offset"` // the offset from UTC from then on, such as "+01:00"
 }
 
-// Zone returns the zone whose offset never changes.
+// Zone returns a time zone with the fixed offset o.
 func (o Offset) Zone() Zone { return Zone{offset: o} }
 
-// LocalZone returns the local time that the data describes. It does not check the data.
+// LocalZone returns the time zone of the calendar that d describes. It does not validate d.
 func (d *Data) LocalZone() Zone {
 	zone := Zone{offset: d.Offset, dates: d.Dates}
 	if d.Zone == "" {
@@ -70,7 +72,8 @@ func (d *Data) LocalZone() Zone {
 	return zone
 }
 
-// String returns the zone's IANA name, such as "Europe/London", or else its offset: "+07:00".
+// String returns the zone's IANA name, such as "Europe/London". For a zone without a name, it returns the offset, such
+// as "+07:00".
 func (z Zone) String() string {
 	if z.named != nil {
 		return z.named.name
@@ -78,11 +81,12 @@ func (z Zone) String() string {
 	return z.offset.String()
 }
 
-// MarshalText formats the zone like String.
+// MarshalText returns the same text as [Zone.String].
 func (z Zone) MarshalText() ([]byte, error) { return []byte(z.String()), nil }
 
-// UnmarshalText reads what String wrote. The text has no offset changes, so a named zone keeps its
-// name but behaves as UTC. The calendar has the changes.
+// UnmarshalText parses the output of [Zone.String]. A fixed offset such as "+07:00" is restored exactly. A named zone
+// keeps its name but behaves as UTC, because the text does not contain its offsets. Use [Calendar.Zone] to get the
+// complete zone.
 func (z *Zone) UnmarshalText(b []byte) error {
 	*z = Zone{named: &namedZone{name: string(b)}}
 	if o, ok := ParseOffset(string(b)); ok {
@@ -91,8 +95,8 @@ func (z *Zone) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// IsVietnam reports whether the zone is that of Viet Nam: Asia/Ho_Chi_Minh, or +07:00 without
-// a name. Vietnamese law is cited only there.
+// IsVietnam reports whether z is the time zone of Viet Nam: Asia/Ho_Chi_Minh, its alias Asia/Saigon, or an unnamed zone
+// at +07:00. Callers use it to decide, for example, whether to cite Vietnamese law.
 func (z Zone) IsVietnam() bool {
 	if z.named == nil {
 		return z.offset == Vietnam
@@ -100,23 +104,25 @@ func (z Zone) IsVietnam() bool {
 	return z.named.name == "Asia/Ho_Chi_Minh" || z.named.name == "Asia/Saigon"
 }
 
-// OffsetAt returns the offset from UTC at a time.
+// OffsetAt returns the zone's offset from UTC at time t.
 func (z Zone) OffsetAt(t time.Time) Offset { return Offset(z.lastShift(t.UnixMicro()).after / minute) }
 
-// Local returns t as the zone's clocks show it. Its location has a fixed offset: for another
-// time of day or date, use [Zone.At].
+// Local returns t in the zone's local time. The result has a fixed offset, which may be wrong for other dates or times
+// of day. Use [Zone.At] to compute those.
 func (z Zone) Local(t time.Time) time.Time { return z.OffsetAt(t).Local(t) }
 
-// DateOf returns the local date of a time.
+// DateOf returns the local date at time t.
 func (z Zone) DateOf(t time.Time) Date { return Date(dayOf(z.local(t.UnixMicro()))) }
 
-// At returns the time, in UTC, at which the local clock shows the given minutes after midnight on a
-// date.
+// At converts a local date and time of day to a time in UTC. The time of day is in minutes after midnight, so 510 means
+// 08:30.
 func (z Zone) At(d Date, minutes int) time.Time {
 	return time.UnixMicro(z.utc(int64(d)*day + int64(minutes)*minute)).UTC()
 }
 
-// lastShift returns the last change at or before an instant, or one that changes nothing.
+// lastShift returns the most recent change of the zone's offset at or before the given time, which is in microseconds
+// since 1970 UTC. If there is no such change, it returns a shift whose before and after are both the zone's initial
+// offset.
 func (z Zone) lastShift(at int64) shift {
 	if z.named != nil {
 		changes := z.named.changes
@@ -130,9 +136,11 @@ func (z Zone) lastShift(at int64) shift {
 	return shift{before: offset, after: offset}
 }
 
-// local returns the local instant by which dates and opening hours are counted. Unlike the
-// clocks it never goes back: it stands still while they repeat an hour. And a date whose
-// midnight is skipped still begins at 00:00.
+// local converts a time from UTC to local time, both in microseconds since 1970. The result is used to count dates and
+// office hours, which requires two departures from the wall clock:
+//
+//   - Time never goes backwards. While the clocks repeat an hour at the end of summer time, the result stands still.
+//   - Every date begins at 00:00. If the clocks jump from 00:00 straight to 01:00, the moment of the jump gives 00:00.
 func (z Zone) local(at int64) int64 {
 	change := z.lastShift(at)
 	local := at + change.after
@@ -150,11 +158,11 @@ func (z Zone) local(at int64) int64 {
 	return local
 }
 
-// utc returns the first instant at which the clocks show a local instant. If they skip it, utc returns the instant of
-// that change.
+// utc converts a local time to UTC, both in microseconds since 1970. If the clocks show the local time twice, utc
+// returns the first occurrence. If the clocks skip the local time, utc returns the moment of the change.
 func (z Zone) utc(local int64) int64 {
 	if z.named != nil {
-		// Each change is placed by the offset before it, so that a repeated hour is read as its first occurrence.
+		// Compare using the offset before each change, so that a repeated hour is read as its first occurrence.
 		changes := z.named.changes
 		next := sort.Search(len(changes), func(i int) bool { return changes[i].at+changes[i].before > local })
 		if next > 0 {
@@ -165,13 +173,16 @@ func (z Zone) utc(local int64) int64 {
 	return local - int64(z.offset)*minute
 }
 
-// skips reports whether the clocks never show a local instant, because they go forward over it.
+// skips reports whether a local time does not exist, because the clocks jump forward over it, as at the start of summer
+// time. The time is in microseconds since 1970.
 func (z Zone) skips(local int64) bool {
 	at := z.utc(local)
 	return at+z.lastShift(at).after != local
 }
 
-// checkChanges returns an *InputError unless the changes are in order and days apart.
+// checkChanges validates the changes of UTC offset in d, such as those for daylight saving. It returns an *InputError
+// unless the changes are in order, are at least 48 hours apart, and have offsets of less than a day. A calendar with
+// changes must also name its time zone.
 func checkChanges(d *Data) error {
 	for i, change := range d.Changes {
 		if d.Zone == "" {
@@ -186,9 +197,9 @@ func checkChanges(d *Data) error {
 	return nil
 }
 
-// checkChangesAreOutsideHours returns an *InputError if the clocks skip or repeat a part of a
-// session, or its edge. Working time is counted by the clock on the wall, which is right only if
-// each time of a session occurs exactly once.
+// checkChangesAreOutsideHours returns an *InputError if the clocks go forward or back during office hours, or exactly
+// at an opening or closing time. Working time is computed from local times, which is correct only if each local time
+// within office hours occurs exactly once.
 func (c *Calendar) checkChangesAreOutsideHours() error {
 	for _, recorded := range c.data.Changes {
 		// The clocks skip or repeat the local time between from and to.
@@ -196,7 +207,7 @@ func (c *Calendar) checkChangesAreOutsideHours() error {
 		from := change.at + min(change.before, change.after)
 		to := change.at + max(change.before, change.after)
 
-		// If from is a midnight, it is also the edge of a session that ends at 24:00 on the day before.
+		// Start at from-1, because a change at midnight also touches office hours that end at 24:00 on the day before.
 		for date := dayOf(from - 1); date <= dayOf(to); date++ {
 			for _, session := range c.hoursOf(date) {
 				opens, closes := session.on(date)

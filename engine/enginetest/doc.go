@@ -1,14 +1,18 @@
-// Package enginetest runs scenarios: short texts in which people act on cases at stated times,
-// followed by the entries that result. A lawyer can read them, and a test compares every line. The
-// package is for tests and benchmarks only.
+// Package enginetest lets Go tests check a procedure by running scenarios. A scenario is a short text in which people
+// act on cases at stated times, and each action is followed by the journal entries that it should produce. A lawyer can
+// read a scenario, and a test compares it line by line. The package is only for tests and benchmarks.
 //
-// A scenario tests procedures, and not the program that embeds them. [Run] opens an engine of its own, over a
-// store in memory with a virtual clock, so none of the program's handlers, workers or plugins is called. A line
-// whose actor is "program" makes the move of a worker. Every line is sent as [engine.Engine.Operator] in the name of
-// its actor, so the procedure decides who may move, but no token and no right to read is checked.
+// A scenario tests procedures, not the program that embeds the engine. [Run] opens its own engine, with an in-memory
+// store and a virtual clock, so your program's handlers, workers and plugins are not called. To make a worker's
+// transition, use the actor "program". Every command is sent through [engine.Engine.Operator] on behalf of its actor.
+// The procedure therefore decides who may act, but tokens and read permissions are not checked.
 //
-// A scenario is a folder with scenario.txt, the procedures that it opens (NAME.yaml; the
-// shipped one is used if there is none), and optionally a district.yaml:
+// The API of this package may change in any release.
+//
+// # Files
+//
+// A scenario is a folder with the file scenario.txt, a file NAME.yaml for each procedure, and an optional
+// district.yaml. If a procedure has no file, Config.Procedures supplies it. This is a scenario.txt:
 //
 //	# Opened on a Friday, due the next Friday at the close.
 //	06/03/2026 16:00 one-stop open receipt
@@ -17,40 +21,54 @@
 //	show
 //	  check, held by checker, owes "...", due 13/03/2026 17:00
 //
-// Lines that begin with two spaces are the engine's results. [Run] returns the text with these lines
-// regenerated, and changes no file. Compare that text with scenario.txt, or write it there to accept
-// the new results. All other lines are commands:
+// Lines that begin with two spaces are the engine's results. [Run] returns the text with these lines regenerated, and
+// changes no file. Compare that text with scenario.txt, or write it there to accept the new results.
 //
-//	DATE TIME ACTOR EVENT [@CASE] [WORD]...   a command (open takes a procedure)
+// Without district.yaml, Run generates a district that uses the calendar "vietnam" and runs every procedure. Each role
+// gets a unit of the same name, with "-" in place of "_" and "@". A unit called NAME has a head called NAME, and a
+// second officer called NAME-2.
+//
+// A district file reads its procedures from its own folder. To test a later version of a procedure, put that version
+// and a district file in a subfolder.
+//
+// # Commands
+//
+// A line that begins with "#" is a comment. The other lines have these forms:
+//
+//	DATE TIME ACTOR EVENT [@CASE] [WORD]...   sends a command (open takes a procedure)
 //	DATE TIME sweep                           advances the clock and fires timers
 //	DATE TIME load FILE                       loads a district file; new cases open in its district
-//	show [@CASE]                              the holder, duty and due date
-//	charge [@CASE]                            working time by party, and shares of the lateness
-//	findings [@CASE]                          what the case's journal proves
+//	show [@CASE]                              prints the assignee, duty and due date
+//	charge [@CASE]                            prints working time by party, and shares of the lateness
+//	findings [@CASE]                          prints the findings, such as buck-passing
 //	asleep, awake                             stops and resumes the automatic sweeps
 //
-// The entries below a command, a sweep or a load are read from the store, so they show
-// what was written, and when. show, charge and findings ask a client, which adds what
-// is due but not yet written; that makes a difference only while the scenario is asleep.
-// At its end, each case's journal must fold to what the engine lists.
+// Times are local to the calendar of the district that was loaded last. A sweep runs automatically before each dated
+// line, except between "asleep" and "awake".
 //
-// WORD is KEY=VALUE for any key of the command's input, such as floors=2, lacks=a,b, unit=U,
-// unit-CHILD=U, officer=OFFICER or extend-TIMER="5 working days". Or it is doc:NAME, for=OFFICER,
-// expect=SEQ, id=ID, district=DISTRICT, follows=CASE, applicant=WHO, received=2026-03-06T09:00
-// or as=NAME; erase takes the name of what it erases. A case is named by as=, and a child case by
-// its name in the procedure; without @CASE a line refers to the first case. Values with spaces need
-// double quotes.
+// @CASE selects a case by name, and defaults to the first case. A case gets its name from as=NAME when it is opened. A
+// child case has the name that the procedure gives it.
 //
-// A holder is written UNIT or UNIT/OFFICER. "(unlocked)" follows an officer to whom the case has returned,
-// or was assigned automatically.
+// A WORD is usually KEY=VALUE, for any key of the command's input. Examples are floors=2, lacks=a,b, unit=U,
+// unit-CHILD=U, officer=OFFICER and extend-TIMER="5 working days". Values with spaces need double quotes. The event
+// erase takes the name of the value to erase. These words have special meanings:
 //
-// A district file finds its procedures beside it, so a later version goes into a subfolder.
+//	doc:NAME                    uploads a dummy file as the named document
+//	for=OFFICER                 acts on behalf of another officer
+//	expect=SEQ                  gives the last entry that the actor has seen
+//	id=ID                       sets the command's id, so that it can be retried
+//	as=NAME                     names a new case
+//	district=DISTRICT           selects the district of a new case
+//	follows=CASE                links a new case to an earlier case
+//	applicant=WHO               sets the applicant of a new case
+//	received=2026-03-06T09:00   sets the time of receipt of a new case
 //
-// Times are local to the calendar of the district that was loaded last.
+// # Results
 //
-// Without district.yaml, every procedure is in force on the calendar vietnam. Each role is
-// bound to a unit of the same name (with "-" for "_" and "@"), which has a head of that name and
-// a second officer, NAME-2.
+// The entries below a command, a sweep or a load are read from the store, so they show what was written, and when. The
+// queries show, charge and findings also take account of timers that are due but have not fired. That makes a
+// difference only after "asleep".
 //
-// The API of this package may change in any release.
+// An assignee is written as UNIT or UNIT/OFFICER. The mark "(unlocked)" means that colleagues may take the case over,
+// because it returned to the officer or was assigned automatically.
 package enginetest

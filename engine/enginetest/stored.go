@@ -7,9 +7,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CloneCase copies a case under a new id, with new hashes, so that a benchmark can fill a store quickly. original holds
-// the row and the whole journal of a case that was only opened: a clone is one change, and a store accepts only one
-// entry with a command id in a change. An entry that cannot be decoded gives a *store.CorruptError.
+// CloneCase returns a copy of a stored case with a new id and recomputed hashes, so that a benchmark can fill a store
+// quickly. It returns a *store.CorruptError if an entry cannot be decoded.
+//
+// The original must hold the case's database row and its whole journal. The case must have had no command since it was
+// opened. That is because the copy is committed as a single change, and a change can hold only one command.
 func CloneCase(original *store.Change) (store.Change, error) {
 	var clone store.Change
 	id, err := uuid.NewV7()
@@ -23,8 +25,8 @@ func CloneCase(original *store.Change) (store.Change, error) {
 		if err != nil {
 			return clone, err
 		}
-		entry.Command = id.String() // with the original's command id, the store would take the clone for a retry
-		// Only the first entry has an Opening. It must name the case under which the journal is stored.
+		entry.Command = id.String() // with the original's command id, the store would treat the clone as a retry
+		// Only the first entry has an Opening. It must contain the new case id.
 		if entry.Opening != nil {
 			entry.Opening.Case = id.String()
 		}
@@ -34,12 +36,13 @@ func CloneCase(original *store.Change) (store.Change, error) {
 			return clone, err
 		}
 		head = rec.Hash
-		clone.ConfigLog = entry.ConfigLog // without it, the store would report a conflict with the register's records
+		// Say which configuration the entry was based on, because the store rejects a change based on an outdated one.
+		clone.ConfigLog = entry.ConfigLog
 		clone.Entries = append(clone.Entries, rec)
 	}
 
 	clone.Row = original.Row
 	clone.Row.Case = id
-	clone.Row.Number = store.Number{} // a number names one case
+	clone.Row.Number = store.Number{} // case numbers are unique, so the clone gets none
 	return clone, nil
 }

@@ -6,14 +6,14 @@ import (
 	"unicode/utf8"
 )
 
-// Capitalise puts the first letter in upper case.
+// Capitalise returns s with its first letter in upper case.
 func Capitalise(s string) string {
 	_, n := utf8.DecodeRuneInString(s)
 	return strings.ToUpper(s[:n]) + s[n:]
 }
 
-// Uncapitalise puts the first letter in lower case, for use inside a sentence, unless the first
-// word is an acronym.
+// Uncapitalise returns s with its first letter in lower case, for use inside a sentence. If the second letter is also
+// in upper case, as in an acronym, s is returned unchanged.
 func Uncapitalise(s string) string {
 	_, n := utf8.DecodeRuneInString(s)
 	if next, _ := utf8.DecodeRuneInString(s[n:]); unicode.IsUpper(next) {

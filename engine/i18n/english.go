@@ -7,20 +7,23 @@ import (
 
 var textType = reflect.TypeFor[Text]()
 
-// IsBilingual reports whether the JSON of a type can have an [Text], and so both languages.
+// IsBilingual reports whether the JSON encoding of type t can contain a [Text], which is encoded in both Vietnamese and
+// English. It does not look inside interfaces or arrays. Callers use it to skip [InEnglish] for types that have nothing
+// to convert.
 func IsBilingual(t reflect.Type) bool { return holdsText(t, map[reflect.Type]bool{}) }
 
-// holdsText does the work of IsBilingual. It skips the types in seen, and adds those it visits.
+// holdsText reports whether t is a [Text], or contains a Text in a pointer, slice, map or JSON-encoded struct field.
+// The seen map records the types already visited, so that a recursive type does not cause an endless loop.
 func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if t == textType {
 		return true
 	}
-	if seen[t] { // a type may refer to itself, and its first visit decides
+	if seen[t] {
 		return false
 	}
 	seen[t] = true
 
-	// An interface is left out, because its type does not say what it holds. Arrays are not looked into either.
+	// Interfaces are skipped, because their dynamic type is unknown. Arrays are not searched either.
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		return holdsText(t.Elem(), seen)
@@ -34,6 +37,7 @@ func holdsText(t reflect.Type, seen map[reflect.Type]bool) bool {
 	return false
 }
 
+// encodedFields iterates over the fields of the struct type t that are exported and not tagged `json:"-"`.
 func encodedFields(t reflect.Type) iter.Seq[reflect.StructField] {
 	return func(yield func(reflect.StructField) bool) {
 		for f := range t.Fields() {
@@ -44,12 +48,13 @@ func encodedFields(t reflect.Type) iter.Seq[reflect.StructField] {
 	}
 }
 
-// InEnglish returns a copy of a response in which each text has English in both halves. It is for a program outside
-// Viet Nam, which should get no Vietnamese and yet JSON of the same shape.
+// InEnglish returns a copy of doc in which the VI field of every [Text] is replaced by the English wording. It is used
+// for JSON responses outside Viet Nam, which should keep the same shape but contain no Vietnamese.
 //
-// Texts inside an interface or an array are unchanged. doc must not be nil.
+// A Text inside an interface or an array is not changed. doc must not be nil.
 func InEnglish(doc any) any { return translated(reflect.ValueOf(doc)).Interface() }
 
+// translated returns a copy of original in which every [Text] has English in both fields.
 func translated(original reflect.Value) reflect.Value {
 	copied := reflect.New(original.Type()).Elem()
 	copied.Set(original)
@@ -57,8 +62,9 @@ func translated(original reflect.Value) reflect.Value {
 	return copied
 }
 
-// translate is InEnglish for a settable value. It copies a pointer's target, a slice or a map before it changes
-// anything in it, because the original response shares them.
+// translate overwrites the Vietnamese of every [Text] in a value with the English wording, for responses outside Viet
+// Nam. The value must be settable. It is a shallow copy of the caller's data, so pointers, slices and maps are copied
+// before their contents are changed.
 func translate(v reflect.Value) {
 	switch kind := v.Kind(); {
 	case v.IsZero(): // nothing to translate, and a nil pointer, slice or map must stay nil
@@ -69,8 +75,8 @@ func translate(v reflect.Value) {
 			translate(v.FieldByIndex(f.Index))
 		}
 	case !IsBilingual(v.Type()):
-		// Nothing in it will be changed, so it can stay shared. IsBilingual does not look into interfaces or arrays,
-		// so a Text inside one keeps both languages.
+		// The value contains no Text to change, so it need not be copied. IsBilingual does not look inside interfaces
+		// or arrays, so a Text there keeps both languages.
 	case kind == reflect.Pointer:
 		v.Set(translated(v.Elem()).Addr())
 	case kind == reflect.Slice:

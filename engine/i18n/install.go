@@ -7,22 +7,27 @@ import (
 	"strings"
 )
 
-// installed holds the catalogues of [Install], in their order.
+// installed holds the catalogues that were passed to [Install], in order of precedence.
 var installed []installedCatalogue
 
+// installedCatalogue is a catalogue that was passed to [Install], with an extra index.
 type installedCatalogue struct {
 	*Catalogue
 
-	// byWording finds the translation of a text that has only its two fields. That is a text which
-	// was made before Install, as a package-level variable is, or which was read from JSON.
+	// byWording maps the built-in Vietnamese and English of a message to its translation. It is needed for a Text that
+	// has only those two fields, such as a Text that was decoded from JSON or created before Install was called.
 	byWording map[Text]string
 }
 
-// Install replaces the catalogues that add languages or override wordings. Where two have a message in one
-// language, the first prevails. Call it at the start of main, before any goroutine uses this package.
-// A text with arguments that was made earlier keeps its wording.
+// Install activates translation catalogues, which add languages or override the built-in wording. It replaces any
+// catalogues that were installed before. If several catalogues translate a message into the same language, the first
+// takes precedence.
 //
-// Install changes what In returns, and never the fields of a Text, so it changes nothing that is hashed.
+// Call Install at the start of main, before any goroutine uses this package. A [Text] that was formatted with arguments
+// before the call keeps its wording.
+//
+// The catalogues affect only what is displayed through methods such as [Text.In]. The VI and EN fields of a Text always
+// hold the built-in wording, so hashes of stored texts do not depend on the catalogues.
 func Install(catalogues ...*Catalogue) {
 	installed = nil
 	for _, c := range catalogues {
@@ -30,10 +35,13 @@ func Install(catalogues ...*Catalogue) {
 	}
 }
 
-// indexByWording maps the built-in wording of motcua's messages to their translations in c. It leaves out unknown
-// entries, which would otherwise change a [Verbatim] name that happens to equal their English.
+// indexByWording returns a map from each message's built-in Vietnamese and English to its translation in the catalogue.
+// A [Text] that was decoded from JSON has only those two strings, so [Text.In] needs this map to translate it.
+//
+// The map covers only motcua's own messages. Otherwise a name that must not be translated could happen to match some
+// other entry of the catalogue.
 func indexByWording(c *Catalogue) map[Text]string {
-	// If two messages have the same wording, the one without a context prevails.
+	// Sort by context, so that the message without a context wins if two messages have the same wording.
 	byContext := func(a, b key) int { return cmp.Compare(a.context, b.context) }
 
 	index := map[Text]string{}
@@ -62,8 +70,8 @@ func Languages() []Lang {
 	return all
 }
 
-// Known returns the language in which motcua answers a request for l. That is Vietnamese for "", the
-// language of l if it is among the [Languages], and otherwise English.
+// Known returns the supported language that is used when a user asks for l. A region is ignored, so "vi-VN" gives [VI].
+// The empty string also gives VI. A language that is not among [Languages] gives [EN].
 func (l Lang) Known() Lang {
 	base, _, _ := strings.Cut(string(l), "-")
 	if l == "" || Lang(base) == VI {
@@ -77,7 +85,8 @@ func (l Lang) Known() Lang {
 	return EN
 }
 
-// In returns the text in the language that [Lang.Known] chooses for l, as the installed catalogues word it.
+// In returns the text in language l, for display. A translation from an installed catalogue takes precedence over the
+// built-in wording. An empty l means Vietnamese, and an unsupported language falls back to English; see [Lang.Known].
 func (t Text) In(l Lang) string {
 	l = l.Known()
 	for _, c := range installed {
@@ -98,7 +107,7 @@ func (t Text) In(l Lang) string {
 	return t.builtIn(l)
 }
 
-// builtIn returns the field for a known language.
+// builtIn returns t.VI if l is Vietnamese, and t.EN otherwise. It ignores the installed catalogues.
 func (t Text) builtIn(l Lang) string {
 	if l == VI {
 		return t.VI
@@ -106,8 +115,9 @@ func (t Text) builtIn(l Lang) string {
 	return t.EN
 }
 
-// packWordings returns a wording for the language of each installed catalogue, or "" if none is installed. The result
-// is one string, so that texts stay comparable. Each language and each wording in it ends with a zero byte.
+// packWordings encodes a text's translations for the field Text.local. It calls wording once for each language that has
+// an installed catalogue, and joins the results as in "de\x00Hallo\x00fr\x00Salut\x00". A string is used instead of a
+// map so that Text stays comparable. The result is "" if no catalogue is installed.
 func packWordings(wording func(Lang) string) string {
 	var packed strings.Builder
 	for _, c := range installed {
@@ -120,7 +130,8 @@ func packWordings(wording func(Lang) string) string {
 	return packed.String()
 }
 
-// unpackWording returns the wording for l in a result of packWordings.
+// unpackWording returns the translation for language l from a string that [packWordings] encoded. It returns false if
+// the string has no translation for l.
 func unpackWording(packed string, l Lang) (wording string, ok bool) {
 	for packed != "" {
 		lang, rest, _ := strings.Cut(packed, "\x00")

@@ -8,18 +8,20 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// foreignLetters maps lower-case Cyrillic and Greek letters to the Latin letter that they, or
-// their capitals, look like.
+// foreignLetters maps lower-case Cyrillic and Greek letters to the Latin letters that they resemble. For some letters,
+// only the capitals look alike.
 var foreignLetters = pairs(
 	"аa вb еe кk мm нh оo рp сc тt уy хx іi јj ѕs һh ԁd ԛq ԝw үy " + // Cyrillic
 		"αa βb εe ζz ηh ιi κk μm νn οo ρp τt υy χx ϲc") // Greek
 
-// latinLookalikes maps characters that old fonts and word processors put in place of Vietnamese
-// letters, hyphens and spaces.
+// latinLookalikes maps the characters that old fonts and word processors use by mistake to the intended Vietnamese
+// letter or hyphen.
 //
 //i18n:keep vocabulary
 var latinLookalikes = pairs("\u00d0Đ \u00f0đ \u0189Đ \u0256đ \u01cdĂ \u01ceă \u0131i \u0251a \u0261g \u2010- \u2011- \u2012- \u2212-")
 
+// pairs builds a map from a space-separated list of two-character words. For example, "ab cd" maps 'a' to 'b', and 'c'
+// to 'd'.
 func pairs(list string) map[rune]rune {
 	m := map[rune]rune{}
 	for pair := range strings.FieldsSeq(list) {
@@ -29,13 +31,15 @@ func pairs(list string) map[rune]rune {
 	return m
 }
 
-// Plain returns the text that a reader sees in s, for comparing texts by their look. It keeps case and accents,
-// composes them (NFC), drops invisible characters other than control codes, and replaces known look-alikes, such as the
-// Icelandic Ð or a Cyrillic о. Cyrillic and Greek letters stay if some of them look like no Latin letter, because the
-// text is then taken to be written in that script.
+// Plain normalises s so that strings that look the same compare equal. It composes accents (Unicode NFC), removes
+// invisible characters other than control codes, and replaces known look-alikes, such as a Cyrillic о for a Latin o. It
+// preserves case and accents.
+//
+// If s has a Cyrillic or Greek letter that resembles no Latin letter, s is assumed to be written in that script. Its
+// Cyrillic and Greek letters are then left unchanged.
 func Plain(s string) string {
 	isASCII := !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
-	if isASCII { // a shortcut: nothing below changes ASCII
+	if isASCII { // fast path: nothing below changes ASCII
 		return s
 	}
 
@@ -59,7 +63,8 @@ func Plain(s string) string {
 	return norm.NFC.String(replaced)
 }
 
-// plainRune returns the usual character that looks like r, or -1 if r is invisible.
+// plainRune returns the ordinary character that r looks like, such as a space for a no-break space. It returns -1 if r
+// is invisible, so that [strings.Map] drops it. Any other character is returned unchanged.
 func plainRune(r rune) rune {
 	switch {
 	case r < utf8.RuneSelf:
@@ -68,7 +73,7 @@ func plainRune(r rune) rune {
 		return latinLookalikes[r]
 	case '！' <= r && r <= '～': // the full-width forms of ASCII
 		return r - '！' + '!'
-	case unicode.Is(unicode.Zs, r) || r == '\u2800': // the latter is the blank of Braille
+	case unicode.Is(unicode.Zs, r) || r == '\u2800': // U+2800 is the blank Braille pattern
 		return ' '
 	case unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point):
 		return -1
@@ -76,15 +81,15 @@ func plainRune(r rune) rune {
 	return r
 }
 
-// Fold reduces a name to lower-case letters and digits without diacritics or look-alikes, for
-// comparison. "Một cửa", "mot-cua" and "MOT CUA" fold to the same string.
+// Fold returns a key for comparing names loosely. It converts s to lower case, removes accents, replaces look-alike
+// characters, and keeps only letters and digits. For example, "Một cửa", "mot-cua" and "MOT CUA" all become "motcua".
 func Fold(s string) string {
 	return strings.Map(func(r rune) rune {
 		r = unicode.ToLower(plainRune(r))
 		switch {
 		//i18n:keep vocabulary
 		case r == 'đ':
-			return 'd' // Unicode has no decomposition for it
+			return 'd' // Unicode does not decompose this letter
 		case r > unicode.MaxASCII && foreignLetters[r] != 0:
 			return foreignLetters[r]
 		case r == 'ʼ':

@@ -6,27 +6,30 @@ import (
 	"strings"
 )
 
-// numberForms are the ways in which each language writes a number. The groups are the sign,
-// the whole part and the fraction.
+// numberForms has a pattern for the way in which each language writes a number, such as "1.250,5" in Vietnamese and
+// "1,250.5" in English. The submatches are the sign, the whole part and the fraction.
 var numberForms = map[Lang]*regexp.Regexp{
 	VI: regexp.MustCompile(`^(-?)(\d+|[1-9]\d{0,2}(?:(?:\.\d{3})+|(?: \d{3})+))(?:,(\d+))?$`),
 	EN: regexp.MustCompile(`^(-?)(\d+|[1-9]\d{0,2}(?:(?:,\d{3})+|(?: \d{3})+))(?:\.(\d+))?$`),
 }
 
-// ParseNumber reads a number as a language writes it, "1.250,50" or "1,250.50", and returns it
-// as programs write it, "1250.50". Thousands may be separated only in groups of three digits.
-// A number with several dots or commas has only one reading, and is accepted in either language.
+// ParseNumber converts a number that a person has typed in language l to plain decimal notation. For example, the
+// Vietnamese "1.250,50" and the English "1,250.50" both become "1250.50". It returns false if s is not a valid number.
+//
+// Thousands separators are optional, but must separate groups of three digits. A number with more than one dot or comma
+// is unambiguous, so it is accepted in the notation of either language.
 func ParseNumber(s string, l Lang) (string, bool) {
 	own := numberForms[VI]
 	other := numberForms[EN]
-	if l.Known() != VI { // a further language shows numbers as English does
+	if l.Known() != VI { // all other languages use English notation
 		own = numberForms[EN]
 		other = numberForms[VI]
 	}
 
 	s = strings.TrimSpace(Plain(s))
 	parts := own.FindStringSubmatch(s)
-	// With a single mark, the other language's form is not tried: a dot or a comma means the opposite there.
+	// Try the other language's notation only if there are several separators. A single dot or comma has the opposite
+	// meaning there.
 	if parts == nil && strings.Count(s, ".")+strings.Count(s, ",") > 1 {
 		parts = other.FindStringSubmatch(s)
 	}
@@ -43,7 +46,8 @@ func ParseNumber(s string, l Lang) (string, bool) {
 	return sign + whole, true
 }
 
-// Number turns a number as programs write it, "1250.5", into "1.250,5" and "1,250.5".
+// Number formats a plain decimal number for display, with each language's separators. For example, "1250.5" becomes
+// "1.250,5" in Vietnamese and "1,250.5" in English.
 func Number(s string) Text {
 	whole, fraction, hasFraction := strings.Cut(s, ".")
 	write := func(thousands, point string) string {

@@ -7,19 +7,20 @@ import (
 	"unicode/utf8"
 )
 
-// key identifies a message, and its entry in a catalogue.
+// key identifies a message in a catalogue of translations.
 type key struct {
 	context string // msgctxt
 	id      string // msgid
 }
 
-// entry is one entry of a PO file. The header is the entry with the zero key.
+// entry is one message with its translation, as read from a gettext PO file. The entry with the zero key is the file's
+// header.
 type entry struct {
 	key
 	plural   string   // msgid_plural, or ""
 	forms    []string // msgstr, or msgstr[0], msgstr[1] and so on
 	comments []string // the lines above the entry, each with its "#"
-	line     int      // where msgid stands; 0 until it has been read
+	line     int      // the line number of msgid; 0 until msgid has been read
 }
 
 // isFuzzy reports whether a translator or a tool has marked the entry as needing review.
@@ -38,11 +39,11 @@ func (e *entry) isFuzzy() bool {
 	return false
 }
 
-// isTranslated reports whether every form of the entry has been filled in.
+// isTranslated reports whether the entry has a non-empty translation for each of its plural forms.
 func (e *entry) isTranslated() bool { return !slices.Contains(e.forms, "") }
 
-// lineError is a mistake in a PO file. Its message is translated only when it is shown, because
-// the built-in catalogue cannot be used while it is being read.
+// lineError is a mistake at a given line of a PO file. Its message is translated only when it is shown, because the
+// error may occur while the built-in translations are still being loaded.
 type lineError struct {
 	line int
 	msg  Msg
@@ -56,7 +57,8 @@ func errorAt(line int, msg Msg, args ...any) error {
 func (e *lineError) Error() string { return e.Text().EN }
 func (e *lineError) Text() Text    { return T("line %d: %s", e.line, T(e.msg, e.args...)) }
 
-// readPO returns the entries of a PO file in their order, without the obsolete ones. It checks only the syntax.
+// readPO parses a gettext PO file, and returns its entries in order. It skips obsolete entries, which are marked "#~".
+// It checks only the syntax.
 func readPO(po string) ([]*entry, error) {
 	r := poReader{entry: &entry{}}
 	for line := range strings.Lines(po) {
@@ -73,17 +75,19 @@ func readPO(po string) ([]*entry, error) {
 	return r.entries, nil
 }
 
-// poReader reads a PO file line by line.
+// poReader holds the state of parsing a gettext PO file line by line.
 type poReader struct {
 	entries []*entry // the finished entries
 	line    int      // the number of the current line
 
 	entry       *entry  // the entry that is being read
-	keyword     string  // its latest keyword, or "" before the first
-	keywordLine int     // where that keyword stands
-	value       *string // the field of that keyword, which further strings continue
+	keyword     string  // the entry's latest keyword, such as "msgid", or "" before the first
+	keywordLine int     // the line number of that keyword
+	value       *string // the field for that keyword, to which continuation lines are appended
 }
 
+// readLine parses one line of a PO file: a comment, a keyword followed by a string, or a string that continues the
+// previous line. The line must already be trimmed.
 func (r *poReader) readLine(line string) error {
 	switch {
 	case line == "":
@@ -91,7 +95,7 @@ func (r *poReader) readLine(line string) error {
 	case line[0] == '#':
 		r.readComment(line)
 		return nil
-	case line[0] == '"' && r.value != nil: // it continues a value; without a keyword before it, it is refused below
+	case line[0] == '"' && r.value != nil: // a continuation line; if no keyword came before it, it is rejected below
 		return r.readString(line)
 	}
 
@@ -107,18 +111,21 @@ func (r *poReader) readLine(line string) error {
 	return r.readString(strings.TrimSpace(line[end:]))
 }
 
+// readComment finishes the current entry if it is complete, and saves the comment line for the entry that follows.
 func (r *poReader) readComment(line string) {
 	r.finishEntry()
 	if strings.HasPrefix(line, "#~") {
-		r.entry.comments = nil // they belong to this obsolete entry, and so does a fuzzy mark
+		r.entry.comments = nil // the comments so far, including any fuzzy flag, belong to this obsolete entry
 		return
 	}
 	r.entry.comments = append(r.entry.comments, line)
 }
 
-// readKeyword selects the field that the following strings fill. The keywords of an entry have a fixed order.
+// readKeyword handles a keyword of a PO file, such as msgid or msgstr. It points r.value to the field that will receive
+// the strings that follow. It returns an error if the keyword is unknown or out of order.
 func (r *poReader) readKeyword(keyword string) error {
-	// Either keyword may begin the next entry. A msgid after a msgctxt does not, because that entry has no msgstr yet.
+	// Either keyword can begin a new entry. For a msgid that follows a msgctxt, finishEntry does nothing, because the
+	// entry has no msgstr yet.
 	if keyword == "msgctxt" || keyword == "msgid" {
 		r.finishEntry()
 	}
@@ -132,7 +139,7 @@ func (r *poReader) readKeyword(keyword string) error {
 		r.value = &e.id
 	case keyword == "msgid_plural" && r.keyword == "msgid":
 		r.value = &e.plural
-	case keyword == r.expected(): // the one msgstr that may come next; an expected msgid was taken above
+	case keyword == r.expected(): // the next msgstr or msgstr[N]; an expected msgid was handled above
 		e.forms = append(e.forms, "")
 		r.value = &e.forms[len(e.forms)-1]
 	default:
@@ -144,7 +151,8 @@ func (r *poReader) readKeyword(keyword string) error {
 	return nil
 }
 
-// expected returns the keyword that usually comes next.
+// expected returns the next keyword that the PO file requires, such as "msgstr" after "msgid", or "msgstr[1]" after
+// "msgstr[0]". It never returns the optional keywords "msgctxt" and "msgid_plural".
 func (r *poReader) expected() string {
 	switch r.keyword {
 	case "", "msgctxt", "msgstr":
@@ -155,7 +163,8 @@ func (r *poReader) expected() string {
 	return "msgstr[" + strconv.Itoa(len(r.entry.forms)) + "]"
 }
 
-// readString appends a quoted string to the value of the current keyword.
+// readString unquotes a string from a PO file, and appends it to the value of the current keyword, such as msgid or
+// msgstr.
 func (r *poReader) readString(quoted string) error {
 	if !utf8.ValidString(quoted) {
 		return errorAt(r.line, "the text is not in UTF-8; save the file in that encoding")
@@ -169,7 +178,8 @@ func (r *poReader) readString(quoted string) error {
 	return nil
 }
 
-// unquotePO returns the text of a string in double quotes, and whether it is valid.
+// unquotePO removes the double quotes from a string in a PO file, and decodes its escapes. It returns false if the
+// string is malformed or is not valid UTF-8.
 func unquotePO(quoted string) (string, bool) {
 	s, err := strconv.Unquote(quoted)
 	if err != nil {
@@ -180,7 +190,8 @@ func unquotePO(quoted string) (string, bool) {
 	return s, quoted[0] == '"' && utf8.ValidString(s)
 }
 
-// finishEntry begins a new entry if the current one has a msgstr.
+// finishEntry appends the current entry to r.entries, and begins a new entry. It does nothing if the current entry is
+// incomplete because it has no msgstr yet.
 func (r *poReader) finishEntry() {
 	if len(r.entry.forms) == 0 {
 		return

@@ -6,7 +6,8 @@ import (
 	"unicode"
 )
 
-// Printer builds the sentences of responses and notifications in one language.
+// Printer is a strings.Builder with methods that translate messages into one language. It is used to build the text of
+// responses and notifications.
 type Printer struct {
 	strings.Builder
 	Lang Lang // the language of the messages
@@ -15,8 +16,8 @@ type Printer struct {
 // String returns the text written so far, passed through [Sanitise].
 func (p *Printer) String() string { return Sanitise(p.Builder.String()) }
 
-// Sanitise makes user input safe to print. It replaces control characters and bidirectional
-// overrides with visible symbols, keeps newlines and tabs, and drops carriage returns.
+// Sanitise makes untrusted text safe to print, for example on a terminal. It replaces control characters and Unicode
+// bidirectional controls with visible symbols. Newlines and tabs are kept, and carriage returns are removed.
 func Sanitise(s string) string {
 	return strings.Map(func(c rune) rune {
 		switch {
@@ -33,14 +34,14 @@ func Sanitise(s string) string {
 	}, s)
 }
 
-// Tr formats a message in the printer's language.
+// Tr translates msg into the printer's language, and formats it with args. It returns the result without writing it.
 func (p *Printer) Tr(msg Msg, args ...any) string { return msg.In(p.Lang, args...) }
 
-// Line writes a formatted line.
+// Line writes formatted text, followed by a newline. The format is not translated.
 func (p *Printer) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
 
-// Cases formats a number of cases.
+// Cases returns a phrase such as "1 case" or "3 cases" in the printer's language.
 func (p *Printer) Cases(n int) string { return p.Tr("%d {case|cases}", n) }
 
-// Version names a version of a procedure, as in "version 2".
+// Version returns a phrase such as "version 2" in the printer's language.
 func (p *Printer) Version(n int) string { return fmt.Sprint(p.Tr("version "), n) }

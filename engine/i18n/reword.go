@@ -6,16 +6,17 @@ type formatted struct {
 	args []any
 }
 
-// Rewordable is [T] for a message whose arguments a reader may want to see differently, such as ids that a form shows
-// as titles. The text keeps the arguments for [Text.Reword], so compare it with [Text.Equal] and not with ==.
+// Rewordable is like [T], but the Text keeps its arguments, so that [Text.Reword] can replace them later. For example,
+// a web page can show a unit's title where the command line shows its id. Compare the result with [Text.Equal], not
+// with ==.
 func Rewordable(m Msg, args ...any) Text {
 	t := T(m, args...)
 	t.source = &formatted{msg: m, args: args}
 	return t
 }
 
-// Reword formats a text of [Rewordable] again, with each argument passed through replace. An argument that is a Text
-// is reworded in its turn. Any other text is returned as it is.
+// Reword formats the message of t again, after passing each argument through replace. An argument that is itself a Text
+// is reworded recursively instead. If t was not created by [Rewordable], it is returned unchanged.
 func (t Text) Reword(replace func(arg any) any) Text {
 	if t.source == nil {
 		return t

@@ -12,23 +12,27 @@ const (
 	digits    = "0123456789"
 )
 
-// verb is one use of an argument in a format of package fmt.
+// verb describes one formatting verb, such as %s or %[2]d, in a format string. Verbs are compared to check that a
+// translation prints the same arguments as the English message.
 type verb struct {
-	arg    int  // counted from 1; 0 for an invalid index
-	letter byte // '*' for a width or precision; 0 if the format ends too early
-	spaced bool // it has a space among its flags, as "50% done" has
-	// options are its flags, width and precision, without the index of its argument.
+	arg    int  // the argument's index, from 1; 0 if the index is invalid
+	letter byte // such as 's'; '*' for a width or precision argument; 0 if the format ends too early
+	spaced bool // the flags include a space, as when "% d" is found in the plain text "50% done"
+	// options holds the flags, width and precision, without the argument's index.
 	options string
-	// quote is the mark that opens a quotation of the argument: « or ", which %q also prints. It is 0 for none.
-	// The HTTP API finds the input that it must redact by these marks, and an erasure finds a name.
+	// quote is the opening quotation mark around the argument: « or ", or 0 if there is none. The verb %q counts as ".
+	// Translations must keep the marks, because the HTTP API uses them to find input to redact, and the erasure of
+	// personal data uses them to find names.
 	quote rune
 }
 
 var argumentIndex = regexp.MustCompile(`\[\d*\]`)
 
-// verbsOf returns the verbs of a format for package fmt. It keeps malformed ones, such as a final "%", so that
-// fitsVerbs can refuse them. Unlike fmt, it accepts options in any order, as in "%5-d", and keeps only the first byte
-// of a verb that is not ASCII.
+// verbsOf returns the formatting verbs, such as %s and %[2]d, in a format string for package fmt. It includes malformed
+// verbs, such as a final "%", so that a translation that contains them can be rejected.
+//
+// Unlike package fmt, it accepts flags and widths in any order, as in "%5-d". If a verb's letter is not ASCII, only its
+// first byte is kept.
 func verbsOf(format string) []verb {
 	var verbs []verb
 	arg := 1
@@ -38,14 +42,14 @@ func verbsOf(format string) []verb {
 			return verbs
 		}
 
-		// Among the options, "[n]" selects an argument, and "*" uses one up.
+		// Within the options, "[n]" selects an argument, and "*" consumes an argument.
 		format = strings.TrimLeft(rest, "+-# .*[]"+digits)
 		options := rest[:len(rest)-len(format)]
 		for i, option := range options {
 			switch option {
 			case '[':
 				index, _, _ := strings.Cut(options[i+1:], "]")
-				arg, _ = strconv.Atoi(index) // an index that is no number gives 0, which marks it as invalid
+				arg, _ = strconv.Atoi(index) // an index that is not a number gives 0, which marks it as invalid
 			case '*':
 				verbs = append(verbs, verb{arg: arg, letter: '*'})
 				arg++
@@ -72,7 +76,9 @@ func verbsOf(format string) []verb {
 	}
 }
 
-// quoteOf returns verb.quote for a verb between two texts.
+// quoteOf returns the opening quotation mark that encloses a formatting verb: '«' for «%s», and '"' for "%s" or %q. It
+// returns 0 if the verb is not quoted. The parameters are the text before the verb, the verb's letter, and the text
+// after the verb.
 func quoteOf(before string, letter byte, after string) rune {
 	switch {
 	case strings.HasSuffix(before, "«") && strings.HasPrefix(after, "»"):
@@ -83,10 +89,10 @@ func quoteOf(before string, letter byte, after string) rune {
 	return 0
 }
 
-// namedPlaceholder matches the placeholders that a message's user fills in: {name}, {0} and $1.
+// namedPlaceholder matches placeholders such as {name}, {0} and $1, which are filled in by other code than package fmt.
 var namedPlaceholder = regexp.MustCompile(`\{\w+\}|\$\d`)
 
-// hasSameNames reports whether two texts have the same named placeholders.
+// hasSameNames reports whether a and b contain the same set of named placeholders, such as {name} or $1.
 func hasSameNames(a, b string) bool {
 	names := func(text string) []string {
 		found := namedPlaceholder.FindAllString(text, -1)
@@ -96,7 +102,8 @@ func hasSameNames(a, b string) bool {
 	return slices.Equal(names(a), names(b))
 }
 
-// closesQuotations reports whether a translation leaves no more quotations open than the English.
+// closesQuotations checks that a translation does not forget a closing quotation mark. It returns false if the
+// translation has more unclosed « and " marks than the English message.
 func closesQuotations(translation, english string) bool {
 	open := func(text string) int {
 		return max(0, strings.Count(text, "«")-strings.Count(text, "»")) + strings.Count(text, `"`)%2
@@ -104,7 +111,8 @@ func closesQuotations(translation, english string) bool {
 	return open(translation) <= open(english)
 }
 
-// isFormat reports whether a text takes arguments. In any other text, "%" is an ordinary character.
+// isFormat reports whether text contains a formatting verb, such as %s. A percent sign followed by a space, as in "50%
+// done", does not count.
 func isFormat(text string) bool {
 	return slices.ContainsFunc(verbsOf(text), func(v verb) bool {
 		isLetter := ('a' <= v.letter && v.letter <= 'z') || ('A' <= v.letter && v.letter <= 'Z')
@@ -112,10 +120,11 @@ func isFormat(text string) bool {
 	})
 }
 
-// fitsVerbs reports whether a translation prints the arguments of the English, with suitable verbs, and no others.
-// The translation of a plural message may leave out the count, which is the first argument.
+// fitsVerbs reports whether a translation's formatting verbs match those of the English message. The translation must
+// print the same arguments, with compatible verbs, in any order. If isPlural is set, the translation may omit the first
+// argument, which is the count.
 func fitsVerbs(translation, english string, isPlural bool) bool {
-	// A message that is not a format gets no arguments, so a verb in its translation would be shown as it is written.
+	// A message without verbs gets no arguments, so a verb in its translation would be printed literally.
 	if !isFormat(english) {
 		return !isFormat(translation)
 	}
@@ -139,14 +148,16 @@ func fitsVerbs(translation, english string, isPlural bool) bool {
 	return true
 }
 
-// mayReplace reports whether v can print the argument of an English verb. A quoted argument keeps its quotation
-// marks, or gets «». Otherwise the verbs %s and %q are interchangeable, and %v can replace either.
+// mayReplace reports whether a translation may use the formatting verb v in place of a verb in the English message.
+// Both must print the same argument. They must also have the same letter, except that %s and %q may be replaced by %s,
+// %q or %v. If the English quotes the argument, the translation must use the same quotation marks or «».
 func (v verb) mayReplace(original verb) bool {
 	if v.arg != original.arg || v.spaced != original.spaced {
 		return false
 	}
 
-	// A precision cuts an argument short, and any option changes what stands between quotation marks.
+	// Reject a different precision, which would truncate the argument. For a quoted argument, reject any different
+	// option, which would change the text between the marks.
 	isQuoted := original.quote != 0
 	if v.options != original.options && (isQuoted || strings.Contains(v.options, ".")) {
 		return false

@@ -18,22 +18,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// alert warns an officer of a change with which somebody could take over the officer's login or powers. It is the
-// only notification that is stored with its address, because the address may be what has changed.
+// alert is a security warning that is queued for an officer. It reports a change that could let somebody take over a
+// login or gain powers. Unlike other notifications, an alert is stored with its recipient's address, because the change
+// may have replaced that address.
 type alert struct {
 	To outbound.Recipient
 	// Login is the officer's former login. It is set only if the login or the e-mail address has changed.
 	Login string `json:",omitempty"`
-	// Leave is set if the change is a leave that gives the officer a substitute.
+	// Leave is set if somebody else has named a substitute to act for the officer during a leave of absence.
 	Leave *organisation.Leave `json:",omitempty"`
-	// Units are the units in which By has given themselves more power.
+	// Units is set if the alert tells the head of a unit that somebody has given themselves a role or a head's powers.
+	// It lists the units concerned.
 	Units []string `json:",omitempty"`
-	// By is the author of the change, as the register names them.
+	// By is the author of the change, as recorded in the configuration log.
 	By string
 	At time.Time
 }
 
-// alertItems returns the item that stores an alert under a key, or no item if no sender can reach the officer.
+// alertItems converts a security alert into a store item, which the caller must write to queue the alert. It first adds
+// the officer's telephone number to the alert. The key becomes the item's name. The result has that one item, or is
+// empty if the officer cannot be reached by e-mail or by a gateway such as SMS.
 func (nf *notifier) alertItems(ctx context.Context, district, key string, a alert) ([]store.Item, error) {
 	choice, _, err := kv.Get[choices](ctx, nf.Store, kv.Choice, district, a.To.Officer)
 	if err != nil {
@@ -47,8 +51,10 @@ func (nf *notifier) alertItems(ctx context.Context, district, key string, a aler
 	return []store.Item{kv.Alert.JSON(key, a)}, nil
 }
 
-// storeAlert stores an alert under a key and makes the district's next round due, unless no sender can reach the
-// officer.
+// storeAlert queues a security alert for an officer. The key identifies the alert within the district. It does nothing
+// if the officer cannot be reached by e-mail or by a gateway such as SMS.
+//
+// It also deletes the time of the district's next round of sending from nf.rounds, which makes that round due at once.
 func (nf *notifier) storeAlert(ctx context.Context, district, key string, a alert) error {
 	items, err := nf.alertItems(ctx, district, key, a)
 	if err != nil {
@@ -62,14 +68,15 @@ func (nf *notifier) storeAlert(ctx context.Context, district, key string, a aler
 	return errmap.Wrap(kv.Write(ctx, nf.Store, district, items...))
 }
 
-// storedPerson reads an officer's name and address from the store, not from the cache. It returns the zero Person if
-// none is stored.
+// storedPerson reads an officer's name, login and e-mail address from the store, bypassing the cache. It returns the
+// zero Person if nothing is stored for the officer.
 func (nf *notifier) storedPerson(ctx context.Context, district, officer string) (organisation.Person, error) {
 	p, _, err := kv.Get[organisation.Person](ctx, nf.Store, kv.Name, district, officer)
 	return p, errmap.Wrap(err)
 }
 
-// alertOfReset stores an alert about an invitation that can replace a password.
+// alertOfReset queues a security alert for an officer, because somebody has issued a link that can reset the officer's
+// password. The invitation parameter is the id of that link. The by parameter identifies who issued it.
 func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitation, by string) error {
 	person, err := nf.storedPerson(ctx, district, officer)
 	if err != nil {
@@ -84,9 +91,15 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: by, At: now})
 }
 
-// alertsOfNames returns the alerts about changed logins and e-mail addresses in the items of names that are about to be
-// stored. A person without a post, or whom no sender reaches, gets no alert. A new district has no earlier staff to
-// warn, and one that has merged into another leaves the alerts to its successor.
+// alertsOfNames returns security alerts for the officers whose login or e-mail address is about to change, because such
+// a change could take over their account. Each alert goes to the officer's former address, so call it before the new
+// details are stored. The caller must store or send the returned items.
+//
+// The names parameter holds the officers' new details, as store items. The by parameter identifies who makes the
+// change.
+//
+// Only current staff who can be reached get an alert. If the district was merged into another, that district sends the
+// alerts instead.
 func (nf *notifier) alertsOfNames(
 	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 ) ([]store.Item, error) {
@@ -103,9 +116,9 @@ func (nf *notifier) alertsOfNames(
 			continue
 		}
 
-		next, _ := kv.Decode[organisation.Person](item) // an erasure has no value
+		next, _ := kv.Decode[organisation.Person](item) // an erasure has no value, and decodes as the zero Person
 		old, err := nf.storedPerson(ctx, state.District, officer)
-		// Other errors are dropped, because a damaged name is about to be replaced and must not prevent that.
+		// Ignore other errors, because a corrupt record must not prevent its own replacement.
 		if errors.Is(err, errs.ErrUnavailable) {
 			return nil, err
 		}
@@ -128,23 +141,26 @@ func (nf *notifier) alertsOfNames(
 	return alerts, nil
 }
 
-// alertOfErasure sends an officer who still has a post their waiting alerts, and one about the erasure of their login.
-// It cannot store that alert, which would keep the address. If an alert has to be tried again, it refuses the erasure,
-// because an administrator could otherwise hide the takeover of a login. The operator may go ahead: they can write
-// to the database anyway, and an erasure must remain possible while nothing can be sent.
+// alertOfErasure warns a serving officer before their personal data is erased. It sends the officer's queued security
+// alerts at once, followed by a new alert about the erasure. They cannot wait in the queue, because a queued alert
+// contains the address that is being erased. The by parameter identifies who requests the erasure.
+//
+// If an alert cannot be sent now, alertOfErasure returns an error, which prevents the erasure. Otherwise an
+// administrator could take over a login, and then erase the warning about it. The server's operator may erase the data
+// regardless, because they can write to the database anyway, and erasure must remain possible while sending is down.
 func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
 	sending := &round{notifier: nf, districtID: district}
 	ctx, err := sending.begin(ctx)
 	if err != nil {
 		return err
 	}
-	// A district that has merged into another leaves the alerts to its successor.
+	// If the district has merged into another, its successor sends the alerts.
 	if org := sending.district.Organisation(); !org.IsServing(officer) || org.ContinuedBy() != "" {
 		return nil
 	}
 
-	// A trial runs a draft in a scratch store, so nobody needs a warning. Its outbound messages are always paused,
-	// which would count as a failure below.
+	// A trial tests a draft configuration in a temporary store, so nobody needs a warning. A trial can never send
+	// messages, which would count as a failure below.
 	if nf.Node.Epochs.IsTrial() {
 		return nil
 	}
@@ -167,7 +183,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		return err
 	}
 
-	// Nothing may leave a district whose outbound messages are paused, as after a restore. That counts as a failure.
+	// While outbound messages are paused, as after a restore, nothing may be sent. Treat that as a failure to send.
 	for _, item := range append(waiting[officer], ofErasure...) {
 		isDone := false
 		if !isPaused {
@@ -184,13 +200,17 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	return nil
 }
 
-// alertOfPowers stores the alerts about records that by has added to a register: about substitutes named for others,
-// and about powers that by has gained. It does not judge the change, because an administrator may give any post.
-// Changes by the operator cause no alert: the alerts guard against an administrator's misuse of their login, and the
-// operator can write to the database anyway.
+// alertOfPowers queues security alerts after a change to a district's configuration, so that an administrator cannot
+// gain powers unnoticed. The by parameter identifies the author of the change. There are two kinds of alert:
+//
+//   - An officer is told if somebody else has named a substitute to act for them during a leave.
+//   - A unit's head is told if the author has given themselves a role or a head's powers in that unit or below it.
+//
+// The change itself is not refused, because an administrator may assign any post. Changes by the server's operator
+// cause no alert, because the operator can write to the database anyway.
 func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.State, by string) error {
-	// If both views are the same, the records have not touched the organisation. A new district has no earlier staff
-	// to warn, and one that has merged into another leaves the alerts to its successor.
+	// There is nothing to report if the organisation is unchanged. A new district has no earlier staff to warn. If the
+	// district was merged into another, that district sends the alerts.
 	was, is := before.Timeline.Latest(), after.Timeline.Latest()
 	isNewDistrict := before.Position == 0
 	if by == configlog.CommandLine || isNewDistrict || is == was || is.ContinuedBy() != "" {
@@ -200,7 +220,7 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.
 	var alerts []alert
 	known := was.Leave()
 	for _, leave := range is.Leave() {
-		// Officers who name their own substitute know of it, and a leave that is over gives no powers.
+		// Officers who name their own substitute need no warning, and a leave that is over gives no powers.
 		if leave.Substitute == "" || leave.Officer == by || isWithinKnownLeave(leave, known) {
 			continue
 		}
@@ -217,20 +237,25 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.
 		a.At = after.At
 		key := fmt.Sprintf("%d_powers_%d", before.Position, i)
 
-		// This is still the former address, because a file's names are stored after its records.
+		// If the same district file also changes the recipient's address, this still reads the former address. That is
+		// because a file's personal details are stored after its configuration records.
 		person, err := nf.storedPerson(ctx, after.District, a.To.Officer)
 		if err == nil {
 			a.To.Email = person.Email
 			err = nf.storeAlert(ctx, after.District, key, a)
 		}
-		if errors.Is(err, errs.ErrUnavailable) { // any other error, as from a damaged name, loses only this alert
+		if errors.Is(err, errs.ErrUnavailable) { // any other error, such as a corrupt record, loses only this alert
 			return err
 		}
 	}
 	return nil
 }
 
-// isWithinKnownLeave reports whether a leave gives its substitute no time that a known leave did not give them.
+// isWithinKnownLeave reports whether a leave of absence adds nothing to the leaves that were recorded before. Such a
+// leave gives the officer's substitute no new powers, so it needs no security alert.
+//
+// One of the earlier leaves must have the same officer and substitute, and must include all the dates. It must also
+// last all day or have the same hours.
 func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bool {
 	return slices.ContainsFunc(known, func(old organisation.Leave) bool {
 		hasSamePeople := old.Officer == leave.Officer && old.Substitute == leave.Substitute
@@ -240,9 +265,12 @@ func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bo
 	})
 }
 
-// gainedUnder returns the units in which an officer has gained a role or a head's powers, grouped by the heads who must
-// be alerted. For each unit, that is the nearest head at or above it before the change, other than the officer. If the
-// search finds none, all the other heads are alerted.
+// gainedUnder finds the heads of units who must be alerted because an officer has gained a role or a head's powers. It
+// compares the organisation before the change (first parameter) with the organisation after it. The result maps the id
+// of each head to the units to report to that head.
+//
+// Each unit is reported to its head from before the change. If it had none, or the head is that same officer, the
+// nearest head above it is used. If there is no such head either, all other heads in the district are alerted.
 func gainedUnder(was, is *organisation.View, officer string) map[string][]string {
 	unitsByHead := map[string][]string{}
 	for _, unit := range is.Units() {
@@ -250,13 +278,15 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 		hasNewRole := slices.ContainsFunc(unit.Officers, func(o organisation.Officer) bool {
 			return o.ID == officer && slices.ContainsFunc(o.Roles, isNewRole)
 		})
-		// Nobody oversaw a new unit before. Without the first test, a head who adds a unit would cause an alert.
+		// Overseeing a new unit does not count as new powers. Otherwise a head who adds a unit below their own would
+		// cause an alert.
 		hasNewPowers := was.Unit(unit.ID) != nil && !was.Oversees(officer, unit.ID) && is.Oversees(officer, unit.ID)
 		if !hasNewRole && !hasNewPowers {
 			continue
 		}
 
-		// A new unit had no place in the tree, so the search begins at its parent.
+		// Start with all the other heads, and narrow them down to the nearest head at or above the unit. A new unit was
+		// not in the old tree, so for such a unit the search begins at its parent.
 		heads := slices.DeleteFunc(was.People(), func(id string) bool { return id == officer || !was.HeadsAnyUnit(id) })
 		for above := cmp.Or(was.Unit(unit.ID), was.Unit(unit.Parent)); above != nil; above = was.Unit(above.Parent) {
 			if slices.Contains(heads, above.Head) {
@@ -272,7 +302,7 @@ func gainedUnder(was, is *organisation.View, officer string) map[string][]string
 	return unitsByHead
 }
 
-// waitingAlerts returns the items of the district's alerts, by officer.
+// waitingAlerts returns the district's queued security alerts, grouped by the id of the officer who is to receive them.
 func (r *round) waitingAlerts(ctx context.Context) (map[string][]store.Item, error) {
 	items, err := kv.Alert.Items(ctx, r.Store, r.districtID)
 	if err != nil {
@@ -281,15 +311,15 @@ func (r *round) waitingAlerts(ctx context.Context) (map[string][]store.Item, err
 
 	byOfficer := map[string][]store.Item{}
 	for _, item := range items {
-		a, _ := kv.Decode[alert](item) // sendAlert reports one that is unreadable
+		a, _ := kv.Decode[alert](item) // sendAlert reports an item that cannot be decoded
 		byOfficer[a.To.Officer] = append(byOfficer[a.To.Officer], item)
 	}
 	return byOfficer, nil
 }
 
-// sendAlert tries to send an alert, and deletes it once it is accepted or has become a dead letter. An alert that is
-// too old, or whose officer no sender reaches any more, is deleted without being sent. If isDone is false, the alert is
-// to be tried again.
+// sendAlert tries to send a queued security alert, and deletes the alert once it has been sent or permanently rejected.
+// If the alert is older than maxNotificationAge, or the officer can no longer be reached, the alert is deleted without
+// being sent. If isDone is false, the alert must be tried again later.
 func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (isDone bool, err error) {
 	stored, err := kv.Decode[alert](item)
 	if err != nil {
@@ -314,7 +344,8 @@ func (r *round) sendAlert(ctx context.Context, item store.Item, now time.Time) (
 	return true, nil
 }
 
-// describeAlert replaces the ids in an alert by the names of the officers and the titles of the units.
+// describeAlert prepares a stored security alert for display in the given language. It replaces the ids of officers and
+// units with their names and titles.
 func (r *round) describeAlert(a alert, lang i18n.Lang) loginNotification {
 	names := r.district.Names
 	about := loginNotification{
@@ -334,7 +365,8 @@ func (r *round) describeAlert(a alert, lang i18n.Lang) loginNotification {
 		about.to = leave.To
 	}
 	for _, id := range a.Units {
-		// The round read the register before the alerts, so it may not know a unit that has just been added.
+		// Fall back to the id, because r.district was read before the alerts and may lack a unit that has just been
+		// added.
 		title := id
 		if unit := r.district.Unit(id); unit != nil {
 			title = unit.Title.In(lang)

@@ -9,9 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// message returns the subject and the text of what the applicant is owed, in the language of their case. The case
-// needs its personal values, which say how the result is to be delivered. The text has none of them. site is the
-// address of the pages, without a final slash; "" leaves links out.
+// message composes the notification that brings the applicant up to date on their case. The caller fills in the ID and
+// the recipient. The site parameter is the base URL for links, without a trailing slash, or "" for no links.
+//
+// The case's personal data must be loaded, because that data says how the result will be delivered. The message itself
+// contains no personal data.
 func (a *applicant) message(site string) outbound.Notification {
 	body := &i18n.Printer{Lang: a.Lang}
 	body.Line("%s", body.Tr(`Dear applicant,
@@ -19,8 +21,7 @@ func (a *applicant) message(site string) outbound.Notification {
 About your case %s (%s):
 `, a.firstNumber, a.Machine.Title))
 
-	// replaces is TopicResult if a result or an ending of which the applicant was told no longer holds. It is
-	// TopicStatus if they were told that the case was voided, or if a restore may have lost what they were told.
+	// If this message corrects an earlier message, say so first.
 	switch a.owed.replaces {
 	case view.TopicResult:
 		body.Line("%s", body.Tr("Our earlier message about the result is withdrawn. We apologise."))
@@ -28,7 +29,8 @@ About your case %s (%s):
 		body.Line("%s", body.Tr("This message replaces any earlier one about the case."))
 	}
 
-	// The sender's message names no receiver, and may have yielded to this one.
+	// If another district transferred the case here, say so in this district's first message. The other district's
+	// message does not say where the case went, and may never have been sent.
 	isReceiversFirst := a.File.CameByTransfer() && a.notified.Topic == ""
 	if isReceiversFirst && !a.File.IsTransferred() {
 		body.Line("%s", body.Tr("Your application was transferred to %s.", a.Summary().DistrictTitle))
@@ -38,14 +40,16 @@ About your case %s (%s):
 	switch {
 	case a.owed.topic == view.TopicSupplement:
 		a.writeMissing(body, site)
-	// PromisedBefore is the date on the latest receipt. It is nil if that is the promised date, or no receipt had one.
+	// PromisedBefore is the date on the latest receipt. It is nil if that date still applies, or if no receipt had a
+	// date.
 	case a.owed.topic == view.TopicNewDate && a.progress.PromisedBefore != nil:
 		body.Line("%s", body.Tr("This replaces the date on your receipt (%s).", a.DueInWords(*a.progress.PromisedBefore)))
 	}
 	a.writeContact(body, site)
 
 	subject := body.Tr("Case ") + a.firstNumber + " " + a.summary(body)
-	// An applicant who believes that there is a result may come to collect it, so the subject itself warns them.
+	// Put the correction in the subject too, because an applicant who still believes that there is a result may come to
+	// collect it.
 	if a.owed.replaces == view.TopicResult {
 		subject += body.Tr(" (correction)")
 	}
@@ -58,28 +62,29 @@ About your case %s (%s):
 	}
 }
 
-// summary returns the words that follow the case number in the subject.
+// summary returns the end of the subject line of the applicant's notification. For example, it returns "has a result
+// for you" for the subject "Case 123 has a result for you".
 func (a *applicant) summary(p *i18n.Printer) string {
 	topic := a.owed.topic
 	switch {
-	case a.progress.IsVoided: // it has no status, date or result to report, whatever the topic
+	case a.progress.IsVoided: // whatever the topic, a voided case has no date or result to report
 		return p.Tr("was entered in error, and is cancelled")
 	case topic == view.TopicStatus:
 		return p.Tr("is being processed")
 
-	case topic == view.TopicSupplement && a.status.Due.IsZero(): // the wait for the applicant has no due date
+	case topic == view.TopicSupplement && a.status.Due.IsZero(): // the applicant has no deadline
 		return a.need(p)
 	case topic == view.TopicSupplement:
 		return a.need(p) + p.Tr(" by ") + a.DueInWords(a.status.Due)
 
-	// Only a case that has a promised date gets this topic. PromisedBefore is nil if no receipt had a date, or if the
-	// latest has this one.
+	// TopicNewDate implies that Promised is not nil. PromisedBefore is nil if there is no different date on a receipt
+	// to replace.
 	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
 		return p.Tr("has a due date for its result: ") + a.DueInWords(*a.progress.Promised)
 	case topic == view.TopicNewDate:
 		return p.Tr("has a new due date: ") + a.DueInWords(*a.progress.Promised)
 
-	// The topic that remains is TopicResult: the case has ended, or its result awaits collection.
+	// The only remaining topic is TopicResult: the case has ended, or its result is ready for collection.
 	case a.File.Ended():
 		return p.Tr("is closed: ") + a.Summary().StateTitle
 	default:
@@ -87,7 +92,8 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	}
 }
 
-// need says what the applicant is asked for, in words that follow the case number.
+// need returns a phrase for the subject line that says what the applicant must provide, such as "needs a payment". It
+// is called only while the case or one of its child cases is waiting for the applicant.
 func (a *applicant) need(p *i18n.Printer) string {
 	waiting := a.FirstWaiting()
 	switch {
@@ -100,24 +106,26 @@ func (a *applicant) need(p *i18n.Printer) string {
 	}
 }
 
-// writeMissing lists the documents that the applicant is asked for.
+// writeMissing writes to body the list of documents that the applicant still has to supply. If the documents can be
+// uploaded, it says so. The site parameter is the base URL of the web pages, or "" if the message has no links.
 func (a *applicant) writeMissing(body *i18n.Printer, site string) {
-	// The title of an extra document is a personal value, because an officer has written it. The copy has none, and so
-	// only numbers such a document.
+	// Use a copy of the case without personal data. The title of an extra document is free text written by an officer,
+	// and so counts as personal. The copy shows such a document by number instead.
 	waiting := *a.FirstWaiting()
 	waiting.Private = nil
 	for _, title := range waiting.AwaitedDocuments() {
 		body.Line("- %s", title)
 	}
 
-	// They are sent through the page that writeContact links to, and without a site there is no link.
+	// Uploads go through the page that writeContact links to, and there is no link if site is empty.
 	if site != "" && decider.SupplyTransition(waiting.Machine, waiting.File) != nil {
 		body.Line("%s", body.Tr("You can send photos on the page below, or bring the documents to the desk."))
 	}
 }
 
-// writeContact ends a message with where to find the details, and how to reach the desk. site is "" if the server has
-// no address to link to.
+// writeContact writes the footer of a message to an applicant: a link for looking up the case, and the contact details
+// of the front desk. The site parameter is the base URL for the link. If site is "", the footer tells the applicant to
+// ask the desk instead.
 func (a *applicant) writeContact(body *i18n.Printer, site string) {
 	if site != "" {
 		number := url.QueryEscape(a.firstNumber)

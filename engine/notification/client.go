@@ -7,20 +7,20 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 )
 
-// Client reads and changes the notification settings of officers for one caller.
+// Client reads and changes officers' notification settings on behalf of one caller. Use [For] to create a Client.
 //
-// A Client has the caller, language, district and time of the [engine.Client] that it was made from, and checks
-// that caller's rights in every method. It is immutable, cheap to make and safe for concurrent use.
-// Only [For] makes a usable Client.
+// A Client takes its caller, language, district and time from an [engine.Client], and every method checks that caller's
+// rights. A Client is immutable, cheap to create and safe for concurrent use.
 type Client struct{ client *engine.Client }
 
-// For returns a Client that acts for the caller of c.
+// For returns a Client that acts on behalf of the same caller as c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call is one call of a method of [Client]. It exists so that this package can add methods to [core.Call].
+// call holds the state of one [Client] method call. It wraps [core.Call] so that this package can add methods.
 type call struct{ *core.Call }
 
-// begin starts a call. It checks that the caller is known, but checks no right.
+// begin is the first step of every [Client] method. It authenticates the caller, but the method must check the caller's
+// rights itself. The mode says whether the method will read or write.
 func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
 	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err

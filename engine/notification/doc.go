@@ -1,38 +1,49 @@
-// Package notification tells officers about their work and their logins, and tells applicants about their cases, by
-// e-mail or through a message gateway.
+// Package notification sends messages to officers and applicants, by e-mail or through a gateway for chat or SMS.
+// Officers are told about their work and about changes to their logins. Applicants are told about their cases. The
+// motcua server uses this package, as can any program that embeds the engine.
 //
-// The package has two parts. [New] returns the [Plugin] that makes an engine send notifications:
+// To make an engine send notifications, create a [Plugin] with [New]:
 //
 //	plugin := notification.New(notification.Config{Mail: sender}) // package adapters/mail has a Sender
 //	eng, err := engine.Open(ctx, engine.Config{Store: s, Plugins: []engine.Plugin{plugin}})
 //
-// [For] returns a [Client], with which officers choose their topics, language and telephone number.
+// To let officers choose their topics, language and telephone number, create a [Client] with [For].
+//
+// The engine sends notifications during [engine.Engine.Run], [engine.Engine.RunOnce] and [engine.Engine.Advance]. A
+// notification never mentions a confidential case.
 //
 // The API of this package may change in any release.
 //
-// # What is sent, and when
+// # Notifications to officers
 //
-// The engine sends notifications during [engine.Engine.Run], [engine.Engine.RunOnce] and [engine.Engine.Advance]. They
-// never mention a confidential case.
+// Officers are notified during their district's working hours, unless they are on leave. An officer gets at most five
+// notifications about work in a day, and anything further waits until the next morning. These are sent:
 //
-// Officers are notified during their district's working hours, unless they are away. An officer gets at most five
-// notifications about work in a day; whatever does not fit is sent the next morning. The topics are:
+//   - Each morning, an officer gets a digest of their work.
+//   - Each morning, the head of a unit gets the new findings (detected problems, such as buck-passing) that the head
+//     must follow up in open cases. Cases that go round in a loop come first. A finding is listed again only if its
+//     indicator changes. A case that has missed its due date without causing a finding is listed once.
+//   - An officer is told immediately when a head sends a reminder, when a case is sent back, and when a time limit is
+//     about to expire.
 //
-//   - each morning, a digest of the officer's work;
-//   - each morning, for the head of a unit, the new findings of open cases that go to that head, loops first.
-//     A finding is listed again only when its indicator changes. A case that has missed its due date without a
-//     finding is listed once;
-//   - at once, a leader's reminder, work that was sent back, and a time limit that is about to pass.
+// # Notifications to applicants
 //
-// Applicants are notified during working hours too, if the case's value [procedure.Phone] contains an e-mail address
-// or a telephone number. The engine stores what each was last told, and at which address. Whenever that differs from
-// what is true, it sends the difference, ten minutes after the case's last entry, and until then the case shows that
-// the applicant is not informed. So applicants are notified of a supplement request, a new date and the result, and
-// also when any of these no longer holds. A corrected address gets the current status. A withdrawal, a void or the
-// collection of the result is told only to an applicant who had been told something else. Once a restored database is
-// approved, each applicant with an open case gets its status once.
+// An applicant is notified if the case's field [procedure.Phone] contains an e-mail address or a telephone number. The
+// engine stores what the applicant was last told, and at which address. If that no longer matches the case, the engine
+// sends an update during working hours, at least ten minutes after the case's last entry. Until then, the case shows
+// that the applicant has not been informed.
 //
-// Security alerts go to an officer at any hour, whatever the officer has chosen. An alert is sent when this engine
+// Applicants thus hear about a request for documents, a new due date and the result, and hear again if any of these
+// stops being true. There are three special cases:
+//
+//   - When the applicant's address is corrected, the current status is sent to the new address.
+//   - When a case is withdrawn or voided, or its result is collected, the applicant is notified only if an earlier
+//     message said something else.
+//   - When an administrator approves a restored database, the status of each open case is sent once.
+//
+// # Security alerts
+//
+// An officer gets security alerts at any hour, and cannot turn them off. An alert is sent when this engine
 //
 //   - issues an invitation that can replace the officer's password;
 //   - changes the officer's login or e-mail address, in which case the alert goes to the former address;
@@ -41,17 +52,20 @@
 //
 // # Delivery
 //
-// A notification is true at the time when it is sent, and is retried for as long as it stays true. An alert, and a
-// notification that a case has ended, are dropped after 30 days. [Sender] says how its errors pause all sending or
-// make a dead letter. A rejected address gets nothing more until it changes; the case shows that, and package admin
-// lists it among the alerts.
+// A notification is composed just before it is sent, so it is never out of date. A failed notification is retried for
+// as long as its content remains true. However, security alerts and notifications about an ended case are dropped after
+// 30 days.
 //
-// After a crash a notification may be sent twice, with the same ID. Several engines may share a store, and only one of
-// them at a time sends for a district.
+// Depending on its error, a [Sender] can also pause all sending, or reject a message or an address permanently. A
+// rejected address gets no more notifications, except security alerts, until the address changes or its officer saves
+// their settings again. The rejection is shown on the case, and among the alerts of package admin.
+//
+// After a crash, a notification may be sent a second time with the same ID. If several engines share a store, only one
+// engine at a time sends for each district.
 //
 // # Errors
 //
-// Each method of Client names the right that it needs; [auth.Rights] says who has it. Besides the errors that it
-// lists, a method returns [errs.ErrUnauthenticated] if the caller is not known, [errs.ErrDenied] if the caller
-// lacks the right, and [errs.ErrUnavailable] if the store cannot be reached.
+// Each method of Client names the right that it needs, and [auth.Rights] says who has each right. Any method can return
+// [errs.ErrUnauthenticated] if the caller is unknown, [errs.ErrDenied] if the caller lacks the right, and
+// [errs.ErrUnavailable] if the store cannot be reached.
 package notification

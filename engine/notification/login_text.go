@@ -10,24 +10,28 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// loginNotification tells an officer of a change with which somebody could sign in as them, or use their powers.
+// loginNotification holds the details for a security alert to an officer. The alert warns of a change that could let
+// somebody else sign in as the officer, or misuse official powers.
+//
+// There are four kinds of alert. Setting login, substitute or units selects one of the first three. If none is set, the
+// alert says that somebody has issued a password reset for the officer.
 type loginNotification struct {
-	name string // of the officer
-	// login is the login that they had before it or their e-mail address was changed.
+	name string // the name of the officer who gets the alert
+	// login is the officer's login before the change. It is set if the login or the e-mail address was changed.
 	login string
-	// substitute is the name of whoever may now act for them; from and to are the first and the last day.
+	// substitute is the name of a person who may now act for the officer. The fields from and to are the first and last
+	// day of the substitution.
 	substitute string
 	from, to   calendar.Date
-	// units are the titles of those in which whoever did it has given themselves more power. Without login,
-	// substitute or units, the notification is of an invitation that can replace their password.
+	// units lists the titles of the units in which an administrator has given themselves more power.
 	units []string
-	by    string // the name of whoever did it
+	by    string // the name of the person who made the change
 	at    time.Time
 	zone  calendar.Zone
 }
 
-// notification words the alert in a language: what was done, by whom and when. Without a substitute, units or a login,
-// it is about a slip that resets the password. The caller fills in the id and the recipient.
+// notification composes the security alert in the given language. The text says what was changed, by whom and when. The
+// caller fills in the ID and the recipient.
 func (n loginNotification) notification(lang i18n.Lang) outbound.Notification {
 	p := &i18n.Printer{Lang: lang}
 	subject := p.Tr("A slip to reset your password was issued")

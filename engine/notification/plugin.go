@@ -13,28 +13,29 @@ import (
 	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
-// Plugin makes an engine send notifications. Add it to the Plugins of [engine.Config]. It is immutable, so several
-// engines may share one.
+// Plugin makes an engine send notifications. Create it with [New], and add it to the Plugins field of [engine.Config].
+// A Plugin is immutable, so several engines may share one.
 //
-// A plugin without a sender leaves the sending to other engines on the same store. It is still useful, because a case
-// says whether its applicant was notified only if the engine has the plugin.
+// The plugin also lets the engine show whether a case's applicant has been notified. To get only that, configure no
+// [Sender], and leave the sending to another engine on the same store.
 type Plugin struct{ config Config }
 
 // New returns a plugin with the given configuration.
 func New(config Config) *Plugin { return &Plugin{config} }
 
-// Attach implements [engine.Plugin]. If the plugin has a sender, Attach begins two subscriptions in the store, and
-// fails if the store does.
+// Attach implements [engine.Plugin]. If the plugin has a [Sender], Attach registers two subscriptions in the store, for
+// notifications to applicants and to officers. It returns an error if the store fails, or if the engine already has a
+// notification plugin with a Sender.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Engine: core.Unwrap(e), public: e, plugin: p.config}
 	senders := plugin.Senders{HasMail: p.config.Mail != nil, HasGateway: p.config.Gateway != nil}
-	// These hooks only answer queries, so an engine without a sender has them too.
+	// Add these hooks even without a sender, because they only answer queries.
 	nf.AddHooks(plugin.Hooks{NotificationStatus: nf.applicantNotification, Resends: nf.resends, Senders: senders})
 	if !p.config.hasSender() {
 		return nil
 	}
 
-	// A subscription that is new to the store skips the entries that the logs already hold.
+	// A new subscription starts at the end of each log, so existing entries cause no notifications.
 	for _, name := range []string{applicantSubscription, officerSubscription} {
 		if err := nf.Node.Subscriptions.Begin(ctx, name); err != nil {
 			return errmap.Wrap(err)
@@ -52,7 +53,8 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		Wake:               func(district string) { nf.rounds.Delete(district) },
 	})
 
-	// A virtual clock need not stop at each timer for these: a notification says only what is true when it is sent.
+	// Set IgnoresTimers so that a virtual clock need not stop at each timer. A notification describes the case at the
+	// time of sending, so it does not matter when the handler sees a timer's entry.
 	applicants := &subscription.Subscription{
 		Name:          applicantSubscription,
 		WantsEpochs:   true,
@@ -65,27 +67,32 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		IgnoresTimers: true,
 		Handle:        nf.handleOfficers,
 	}
-	// Subscribe fails if the name is taken, as by a second such plugin in the same engine.
+	// Subscribe fails if the name is taken, for example by a second notification plugin in the same engine.
 	return cmp.Or(nf.Subscribe(applicants), nf.Subscribe(officers))
 }
 
-// Config configures the plugin. If it has neither Mail nor Gateway, this engine sends nothing.
+// Config configures the notification [Plugin]. If both Mail and Gateway are nil, the engine sends nothing.
 type Config struct {
-	// Mail, if set, sends to recipients who have an e-mail address.
+	// Mail, if set, sends the notifications to recipients who have an e-mail address.
 	Mail Sender
-	// Gateway, if set, sends to all other recipients. It also takes the place of Mail for officers who have given a
-	// telephone number. An officer's notification may reach it with only the officer's id.
+	// Gateway, if set, sends notifications by another channel, such as chat or SMS. It is used for recipients whom Mail
+	// cannot reach, and for officers who have given a telephone number. If an officer has no address at all, the
+	// gateway receives only the officer's id.
 	Gateway Sender
-	// URL is the address at which people open motcua's web pages. If it is empty, notifications have no links.
+	// URL is the base URL of the web interface, for links in notifications. If it is empty, notifications have no
+	// links.
 	URL string
-	// IsInternal says that only officers can open URL. Notifications to applicants then have no links.
+	// IsInternal means that only officers can open URL, so notifications to applicants have no links.
 	IsInternal bool
 }
 
-// hasSender reports whether the configuration has any sender.
 func (c *Config) hasSender() bool { return c.Mail != nil || c.Gateway != nil }
 
-// senderTo returns the sender that reaches a recipient, or nil if there is none, and the name of its destination.
+// senderTo chooses whether to send to a recipient by e-mail or through the gateway (chat or SMS). It prefers e-mail,
+// unless the recipient is an officer who has given a telephone number. If e-mail is not possible, it returns c.Gateway,
+// which may be nil.
+//
+// The destination result names the chosen sender, so that an outage of that sender can be recorded.
 func (c *Config) senderTo(to outbound.Recipient) (sender Sender, destination string) {
 	prefersGateway := to.Officer != "" && to.Phone != "" && c.Gateway != nil
 	if c.Mail != nil && to.Email != "" && !prefersGateway {
@@ -94,35 +101,42 @@ func (c *Config) senderTo(to outbound.Recipient) (sender Sender, destination str
 	return c.Gateway, gatewayDestination
 }
 
-// reaches reports whether any sender reaches a recipient.
+// reaches reports whether a sender is configured that can deliver to the recipient.
 func (c *Config) reaches(to outbound.Recipient) bool {
 	sender, _ := c.senderTo(to)
 	return sender != nil
 }
 
-// Sender sends notifications. It must be safe for concurrent use. Packages adapters/mail and adapters/httppost each
-// have an implementation.
+// Sender delivers notifications, for example to a mail server or an SMS gateway. It must be safe for concurrent use.
+// Packages adapters/mail and adapters/httppost each provide an implementation.
 type Sender interface {
-	// SendNotification makes one attempt to send a notification. The context ends after the engine's HandlerTimeout.
+	// SendNotification makes one attempt to send a notification. The context is cancelled after the engine's
+	// HandlerTimeout. The error decides what happens next:
 	//
-	// An *errs.UnreachableError pauses the sender for all recipients. After an *errs.RejectedError this notification
-	// is not tried again, nor any other to the same address if IsAddress is set. No list of applicants' addresses is
-	// kept, so each of their cases tries once. After any other error only this notification is tried again. The error
-	// is stored and logged, so it must not name the recipient.
+	//   - An *errs.UnreachableError pauses the sender for all recipients.
+	//   - An *errs.RejectedError means that the notification is not retried.
+	//   - Any other error causes a retry of this notification only.
+	//
+	// Set IsAddress in a RejectedError if the address itself is bad. The engine then sends nothing more to that
+	// address, except security alerts. An applicant's bad address is remembered per case, so each of the applicant's
+	// other cases still tries it once.
+	//
+	// The error is stored and logged, so it must not identify the recipient.
 	SendNotification(context.Context, outbound.Notification) error
 }
 
-// notifier sends the notifications of one engine.
+// notifier is the notification plugin as attached to one engine. It notifies applicants and officers in different ways:
 //
-// Notifications are not queued, but composed when they are sent. So a notification cannot become outdated while it
-// waits for office hours or for a mail server, and no address is copied. The only exception is an [alert].
+//   - After each entry, a subscription compares the [status] of the case with what its applicant was last told, and
+//     sends any news.
+//   - A second subscription stores a [pendingNotification] for each entry that may concern an officer. A [round] later
+//     examines the district, and sends each officer the items that still apply.
 //
-// After each entry, one subscription compares the [status] of the case with what its applicant was last told. Another
-// records a [pendingNotification] for each entry that may concern an officer. A [round] then looks at the current state
-// of one district, and tells each officer what is still true and has not been told yet.
+// Messages are composed at the time of sending, not queued. They therefore cannot become outdated while they wait for
+// office hours or a mail server, and no address has to be copied. Only a security [alert] is stored with its address.
 type notifier struct {
 	*core.Engine
-	public *engine.Engine // for the queries that are made as an officer
-	plugin Config         // Engine.Config is the engine's
+	public *engine.Engine // for queries that run with an officer's rights
+	plugin Config         // the plugin's configuration; Config is the engine's
 	schedule
 }

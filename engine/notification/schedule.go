@@ -13,35 +13,40 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
-// schedule says when this engine runs rounds. It is only kept in memory, because losing it merely
-// makes that work happen earlier.
+// schedule tracks when each district needs its next [round] of notifications, and limits how much is sent concurrently.
+// It is kept only in memory, because losing it merely makes the next rounds run earlier.
 type schedule struct {
-	rounds    sync.Map // the *time.Time of the next round, by district; a district without one is due
-	quietAt   sync.Map // the time.Time at which a round was last skipped, by district
-	failedAt  sync.Map // the failures of an officer's notifications, by officerKey
-	workSlots sync.Map // a chan struct{} that is full while an applicant is being informed, by district
+	rounds    sync.Map // district → *time.Time of its next round; due now if absent
+	quietAt   sync.Map // district → time.Time at which its round was last skipped
+	failedAt  sync.Map // officerKey → failures
+	workSlots sync.Map // district → chan struct{}; allows one message to an applicant at a time
 
-	roundSlots chan struct{} // a semaphore of maxRounds slots
+	roundSlots chan struct{} // a semaphore with maxRounds slots
 }
 
 type officerKey struct{ district, officer string }
 
-// failures are the first and the last of the failed attempts in a row.
+// failures holds the times of the first and last attempt in a series of consecutive failed notifications.
 type failures struct{ first, last time.Time }
 
-// runRounds is the background job that runs the rounds that are due. No round is due while the system clock is not
-// trusted. On a virtual clock the rounds run one after the other, so that a scenario runs the same way every time.
+// runRounds is the background job that sends officers' notifications. It starts a [round] (one pass of sending) for
+// each district that is due, and waits for the rounds to finish. It never asks the scheduler for an immediate rerun, so
+// its first result is always false.
+//
+// Nothing is sent while the engine distrusts the system clock, as after the clock has jumped. With the system clock, up
+// to maxRounds rounds run concurrently. With a virtual clock they run one at a time, so that simulations are
+// repeatable.
 func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 	now, err := nf.Node.Clock.Now(ctx)
 	if err != nil {
-		return false, nil // the node reports a failing clock
+		return false, nil // clock failures are reported elsewhere
 	}
 	names, err := nf.Node.Directory.Names(ctx)
 	if err != nil {
 		return false, errmap.Wrap(err)
 	}
 
-	// Schedule the next regular round at once, so that another call of this job finds these districts not due.
+	// Schedule the next regular round before starting, so that a concurrent call of this job skips these districts.
 	regular := new(now.Add(roundInterval))
 	due := slices.DeleteFunc(names, func(district string) bool {
 		next, ok := nf.rounds.Load(district)
@@ -55,7 +60,7 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 	var rounds sync.WaitGroup
 	failures := make([]error, len(due))
 	for i, district := range due {
-		// The time is noted so that a round later in the day does not take itself for the morning's; see wasQuiet.
+		// Record the skipped round, so that a later round today does not send the morning notification. See wasQuiet.
 		if quiet[district] {
 			nf.quietAt.Store(district, now)
 			continue
@@ -66,11 +71,12 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 			defer func() { <-nf.roundSlots }()
 			r := &round{notifier: nf, districtID: district, next: *regular}
 			if err := r.run(ctx); err != nil {
-				r.next = now.Add(time.Minute) // sooner than the regular round, but not at every poll
+				r.next = now.Add(time.Minute) // retry soon, but not at every poll
 				failures[i] = fmt.Errorf("%s: %w", district, err)
 			}
 
-			// A notification that has come meanwhile has deleted the time, and the district must stay due.
+			// If news arrived during the round, the district was deleted from nf.rounds to make it due again at once.
+			// Use CompareAndSwap, so as not to undo that.
 			nf.rounds.CompareAndSwap(district, regular, &r.next)
 		})
 		if nf.Districts.IsVirtual {
@@ -82,16 +88,19 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 	return false, errors.Join(failures...)
 }
 
-// quietAmong finds districts that cannot have anything to tell, so that their registers need not be read. Those
-// are the districts without alerts that have merged into another, have moved to another database, or have no entry
-// or predecessor. In doubt, a district is not quiet, which costs only a needless round.
+// quietAmong returns the set of the given districts that certainly have no notifications to send. The caller skips
+// those districts, which saves loading their configuration.
+//
+// A district is quiet if it has never had a case, has merged into another district, or has been relocated to another
+// database. A district with a waiting security alert is never quiet. The set may be incomplete or nil, which costs only
+// some unnecessary work.
 func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[string]bool {
-	// The search reads the alerts of the whole store, which does not pay for a few districts.
+	// This search reads the alerts of the whole store, which is not worthwhile for only a few districts.
 	if len(districts) <= directory.FewDistricts {
 		return nil
 	}
 
-	// A district that cannot be read is missing from these lists, and so is not quiet.
+	// Ignore the errors: an unreadable district is missing from these lists, and so is not treated as quiet.
 	logs, _ := nf.Node.Districts.Logs(ctx, districts...)
 	metadata, _ := nf.Node.Districts.ListMetadata(ctx, logs)
 	hasEmptyLog := map[string]bool{}
@@ -101,18 +110,19 @@ func (nf *notifier) quietAmong(ctx context.Context, districts []string) map[stri
 
 	quiet := map[string]bool{}
 	for _, meta := range metadata {
-		// An empty log is not enough, because a predecessor's cases stay in its own log.
+		// An empty log does not prove that the district has no cases. It may have taken over other districts
+		// (meta.Continues), whose cases stay in their old logs.
 		hasNoCases := hasEmptyLog[meta.District] && len(meta.Continues) == 0
 		if meta.ContinuedBy != "" || meta.HasLeft || hasNoCases {
 			quiet[meta.District] = true
 		}
 	}
-	if len(quiet) == 0 { // the alerts could only remove districts, so they need not be read
+	if len(quiet) == 0 { // no need to read the alerts, which can only shrink the set
 		return nil
 	}
 
 	alerts, err := nf.Districts.Items(ctx, kv.Alert, "")
-	if err != nil { // any of the districts may have an alert to send
+	if err != nil { // any district may have an alert to send
 		return nil
 	}
 	for _, item := range alerts {

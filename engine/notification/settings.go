@@ -17,21 +17,21 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// NotificationSettings are which notifications an officer has chosen, and where they are sent.
+// NotificationSettings says which notifications an officer wants to receive, in which language and at which address.
 type NotificationSettings struct {
 	Officer  string       `json:"officer"`  // the id of the officer
-	Topics   []view.Topic `json:"topics"`   // the chosen topics: reminder, returned, due, digest, late
+	Topics   []view.Topic `json:"topics"`   // the topics to receive: reminder, returned, due, digest, late
 	Language i18n.Lang    `json:"language"` // the language of the officer's notifications
-	Email    string       `json:"email"`    // their address in the district's file; empty if it has none
-	Phone    string       `json:"phone"`    // their number for chat or SMS; empty if they gave none
+	Email    string       `json:"email"`    // the e-mail address in the district's configuration, or empty
+	Phone    string       `json:"phone"`    // the officer's number for chat or SMS, or empty
 
-	// HasMail and HasGateway report by which means this engine sends notifications.
+	// HasMail and HasGateway report whether this engine is configured with a mail sender and with a gateway.
 	HasMail    bool `json:"-"`
 	HasGateway bool `json:"-"`
 }
 
-// Settings returns the topics, language and addresses of an officer's notifications. officer is an id or a name, or ""
-// for the caller. By default an officer gets all topics, in the Language of [engine.Config].
+// Settings returns an officer's notification settings. The officer parameter is an id or a name, or "" for the caller.
+// By default an officer gets all topics, in the language set in [engine.Config].
 //
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
 // [errs.ErrNotFound] if the officer is unknown.
@@ -47,17 +47,23 @@ func (c Client) Settings(ctx context.Context, officer string) (NotificationSetti
 	return settingsOf(ctx, call.Source, district, officer)
 }
 
-// SetSettings stores the Topics, Language and Phone of s for the officer s.Officer, or for the caller if that is "",
-// and returns the resulting settings. It replaces all three: no Topics means no notifications about work, and an empty
-// Language means the default. It ignores the other fields. An officer's e-mail address is set in the district's file.
-// If that address was rejected, it is tried again from now on.
+// SetSettings replaces an officer's notification settings, and returns the resulting settings. The officer is
+// s.Officer, or the caller if s.Officer is "".
+//
+// It stores s.Topics, s.Language and s.Phone, even if they are empty. Empty Topics turns off all notifications about
+// work, and an empty Language selects the default. Other fields are ignored; the e-mail address is set in the
+// district's configuration. If a sender had rejected the officer's address, SetSettings makes the engine try that
+// address again.
 //
 // It needs the right [auth.OpNotificationChoose], which officers have only for themselves. It returns
-// [errs.ErrNotFound] if the officer is unknown. It returns [errs.ErrInvalid] for a topic that is not among
-// [OfficerTopics], a language other than Vietnamese and English, a telephone number that does not have 8 to 15
-// digits, or a client of another time, such as one from [engine.Client.At].
+// [errs.ErrNotFound] if the officer is unknown. It returns [errs.ErrInvalid] if:
+//
+//   - a topic is not in [OfficerTopics];
+//   - the language is not among [i18n.Languages];
+//   - the telephone number does not have 8 to 15 digits;
+//   - the client is a read-only view of another time, such as one from [engine.Client.At].
 func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc NotificationSettings, err error) {
-	// The settings are stored without a time, so they can be changed while the system clock is not trusted.
+	// Settings are stored without a timestamp, so they can be changed even while the system clock is not trusted.
 	ctx, call, err := c.begin(ctx, core.ChangeIgnoringClock)
 	if err != nil {
 		return NotificationSettings{}, err
@@ -72,7 +78,8 @@ func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc No
 		return NotificationSettings{}, err
 	}
 
-	// Without its dead letter, a rejected address is tried again.
+	// Also delete the record of any rejected notification to the officer (a dead letter), so that a rejected address is
+	// tried again.
 	err = kv.Write(ctx, call.Store, district, kv.Choice.JSON(officer, choice), kv.DeadLetter.Deletion(officer))
 	if err != nil {
 		return NotificationSettings{}, errmap.Wrap(err)
@@ -80,7 +87,8 @@ func (c Client) SetSettings(ctx context.Context, s NotificationSettings) (doc No
 	return settingsOf(ctx, call.Source, district, officer)
 }
 
-// choicesOf returns the stored form of settings, or ErrInvalid.
+// choicesOf validates an officer's notification settings, and converts them to the form in which they are stored. It
+// returns ErrInvalid for an unknown topic or language, or a malformed telephone number.
 func choicesOf(s NotificationSettings) (choices, error) {
 	for _, topic := range s.Topics {
 		if !slices.Contains(OfficerTopics, topic) {
@@ -93,7 +101,7 @@ func choicesOf(s NotificationSettings) (choices, error) {
 			WithHint("choose one of %v", i18n.Languages())
 	}
 
-	// ParseContact finds a number in any text, but here the number must be all of it.
+	// ParseContact finds a number anywhere in a text, so check that the text contains nothing else.
 	phone := presenter.ParseContact(s.Phone).Phone
 	if phone != presenter.WithoutPhoneMarks(strings.TrimSpace(s.Phone)) {
 		return choices{}, errs.New(errs.ErrInvalid, "a telephone number must have 8 to 15 digits")
@@ -101,7 +109,8 @@ func choicesOf(s NotificationSettings) (choices, error) {
 	return choices{Off: otherTopics(s.Topics), Language: s.Language, Phone: phone}, nil
 }
 
-// choices is what an officer has chosen, as the table kv.Choice holds it. The zero value is the default.
+// choices is the form in which an officer's notification settings are stored in the table kv.Choice. Off lists the
+// topics that the officer has turned off, so the zero value means all topics in the default language.
 type choices struct {
 	Off      []view.Topic `json:",omitempty"`
 	Language i18n.Lang    `json:",omitempty"`
@@ -114,8 +123,8 @@ func otherTopics(topics []view.Topic) []view.Topic {
 	return slices.DeleteFunc(slices.Clone(OfficerTopics), isAmong)
 }
 
-// settingsOf returns the settings of an officer. If their choices cannot be read, it returns the defaults beside the
-// error, which still tell a caller which senders the engine has.
+// settingsOf returns an officer's notification settings, with the defaults filled in. It does not check the caller's
+// rights. If the officer's stored choices cannot be read, it returns the default settings together with the error.
 func settingsOf(ctx context.Context, from *snapshot.Source, district, officer string) (NotificationSettings, error) {
 	names, err := from.Districts.DisplayNames(ctx, district)
 	if err != nil {

@@ -14,31 +14,42 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// status is what an applicant must know of a case. It depends only on the case as it is, not on how that came about.
+// status is the part of a case's current state that its applicant needs to know. It is stored when a notification is
+// sent, and is later compared with the case's new status to decide whether there is any news.
 type status struct {
-	// Topic is supplement while the case waits for what it has requested, result once it is decided, and else status.
+	// Topic is TopicSupplement while the office waits for something that it has requested from the applicant. It is
+	// TopicResult if the result is ready or the case has ended. It is TopicStatus for a case that is in progress,
+	// voided or transferred.
 	Topic view.Topic
-	// Seq is the entry that made the request or decided the case.
+	// Seq is the sequence number of the entry that made the request or decided the case, or 0.
 	Seq int64 `json:",omitempty"`
-	// Part is the id of the descendant that made the request, to which Seq then belongs. Otherwise it is "".
+	// Part is the id of the child case that made the request, or "" if no child case did. If Part is set, Seq refers to
+	// the child's journal.
 	Part string `json:",omitempty"`
-	// Due is the last day for the applicant, or else the date that is promised for the result.
+	// Due is the applicant's deadline for TopicSupplement, and the date promised for the result while the case is in
+	// progress. It is zero if there is no such date.
 	Due time.Time `json:",omitzero"`
-	// Ending is the state in which the case has ended, or voided.
+	// Ending is "" while the case is open. Afterwards it is the name of the final state, or "(voided)" or
+	// "(transferred)".
 	Ending string `json:",omitempty"`
 }
 
-// These are the Ending of a voided and of a transferred case. No state can have such a name.
+// These are the values of status.Ending for a voided and for a transferred case. The parentheses ensure that they
+// cannot be the name of a state.
 const (
 	voided      = "(voided)"
 	transferred = "(transferred)"
 )
 
-// statusOf returns what an applicant must know of a case. That is the first of these that applies: it is voided, it has
-// ended, the wait that the applicant is shown follows a request, its result is ready, or it is in progress.
+// statusOf returns what an applicant needs to know about their case now. The status is the first of these that applies:
+//
+//   - The case has ended, which includes being voided or transferred.
+//   - The applicant has been asked for something, such as documents or a fee.
+//   - The result is ready for collection.
+//   - The case is in progress.
 func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	switch {
-	case progress.IsVoided: // such a case has ended too, but has no result
+	case progress.IsVoided: // checked before Ended, because a voided case has no result
 		return status{Topic: view.TopicStatus, Ending: voided}
 	case d.File.IsTransferred():
 		return status{Topic: view.TopicStatus, Ending: transferred}
@@ -48,8 +59,8 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
 
-	// The wait may be that of a part, which is a descendant of the case. Only a request has a topic of its own, so
-	// during any other wait the case counts as ready or as in progress.
+	// The waiting case may be a child of d. Only an explicit request to the applicant has its own topic. During any
+	// other wait, the case counts as ready or in progress.
 	waiting := d.FirstWaiting()
 	request := awaitedRequest(waiting)
 	if request == 0 && progress.IsReady {
@@ -66,7 +77,8 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 	return supplement
 }
 
-// lastDecision returns the last entry that decided a case, or 0 if there is none.
+// lastDecision returns the sequence number of the journal entry that most recently decided the case, or 0 if there is
+// none. A case counts as decided once no office has any work left to do on it.
 func lastDecision(d *presenter.Case) int64 {
 	for _, e := range slices.Backward(d.History.Entries) {
 		if e.Settles {
@@ -76,8 +88,11 @@ func lastDecision(d *presenter.Case) int64 {
 	return 0
 }
 
-// awaitedRequest returns the entry that asked the applicant for what a case waits for, or else 0. A request is for
-// documents, for a fee, or for whatever a notice asks before the decision.
+// awaitedRequest finds the journal entry that asked the applicant to act, and returns its sequence number. The entry
+// may have asked for documents, a fee or a response to a notice. A notice counts only while the case is undecided.
+//
+// The result is 0 if the case is not waiting for the applicant, if nothing was requested, or if the requested documents
+// have arrived.
 func awaitedRequest(d *presenter.Case) int64 {
 	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
 		return 0
@@ -101,13 +116,17 @@ func asksForDocuments(e *journal.Entry) bool {
 	return len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
-// isInProgress reports whether the case is neither waiting for what it has requested, nor decided, nor voided.
+// isInProgress reports whether s describes an open case that has no result yet and has no outstanding request to its
+// applicant.
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
-// follows reports whether somebody who was told the status told needs no message about s.
+// follows reports whether the applicant already knows everything in s, so that no message is needed. The first argument
+// is the status that the applicant was last told.
+//
+// For example, an applicant who was told that the result is ready need not be told that they have collected it.
 func (s status) follows(notified status, d *presenter.Case, progress *presenter.Progress) bool {
 	hasNoNewDate := s.Due.Equal(notified.Due) || s.Due.IsZero()
-	if s.isInProgress() && notified.isInProgress() { // a date is worth telling only if the applicant can rely on it
+	if s.isInProgress() && notified.isInProgress() { // a new date is news only if the applicant can rely on it
 		return hasNoNewDate || !isDateReliable(progress)
 	}
 
@@ -117,90 +136,106 @@ func (s status) follows(notified status, d *presenter.Case, progress *presenter.
 	return s.Topic == notified.Topic && isSameEntry && hasNoNewEnding && hasNoNewDate
 }
 
-// isDateReliable reports whether an applicant can rely on the promised date: the case is not late, and does not wait
-// for the applicant.
+// isDateReliable reports whether an applicant can rely on the date promised for the result. That is so if the case is
+// neither late nor waiting for the applicant.
 func isDateReliable(progress *presenter.Progress) bool {
 	return !progress.IsLate && !progress.IsWaiting
 }
 
-// isNotWorthTelling reports whether the case has ended in a way that matters only to an applicant who was told
-// something else: it was voided or withdrawn, or its result was collected.
+// isNotWorthTelling reports whether the case was voided or withdrawn, or ended with the collection of its result. Such
+// an ending requires nothing of the applicant, so it is worth a message only if an earlier message has to be updated.
 func (s status) isNotWorthTelling(d *presenter.Case) bool {
 	return s.Ending == voided || d.File.Outcome == procedure.Withdrawn || s.isCollected(d)
 }
 
-// isCollected reports whether the case has ended with the handing over of a result that was ready.
+// isCollected reports whether a case ended because the applicant collected its result. It returns false if the case
+// ended at the moment of its decision, without waiting for collection. The receiver must be the case's current status.
 func (s status) isCollected(d *presenter.Case) bool {
 	switch d.File.Outcome {
 	case procedure.Lapsed, procedure.Cancelled, procedure.Withdrawn:
 		return false
 	}
 
-	// If the entry that decided the case did not also end it, the result was ready in between.
+	// If the entry that decided the case did not also end it, the result was waiting for collection in between.
 	return s.Ending != "" && s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == ""
 }
 
-// hasEndedBefore reports whether a case has ended, and did so before a time.
+// hasEndedBefore reports whether case d has ended, and did so before the given time.
 func hasEndedBefore(d *presenter.Case, at time.Time) bool {
 	endsLater := func(e journal.Entry) bool { return e.Outcome != "" && !e.At.Before(at) }
 	return d.File.Ended() && !slices.ContainsFunc(d.Entries, endsLater)
 }
 
-// informed records what an applicant was last told, and at which address. The table kv.Sent holds one for each case.
+// informed records the last notification that was sent to a case's applicant, and any later rejection by the sender.
+// One is stored per case, in the table kv.Sent.
 type informed struct {
-	// At is when the sender accepted the last notification, or zero if it has accepted none. Topic is the topic of that
-	// notification, and Contact is the [contactOf] the case at that time.
+	// At is when the sender accepted the last notification, or zero if none was accepted. Topic and Status say what
+	// that notification contained. Contact is a hash of the address, from contactOf.
 	At      time.Time  `json:",omitzero"`
 	Topic   view.Topic `json:",omitempty"`
 	Status  status     `json:",omitzero"`
 	Contact string     `json:",omitempty"`
-	// RejectedAt is when a later notification was rejected for good, and RejectedContact is where it was to go.
+	// RejectedAt is when a later notification was permanently rejected, or zero. RejectedContact is the hash of that
+	// notification's address.
 	RejectedAt      time.Time `json:",omitzero"`
 	RejectedContact string    `json:",omitempty"`
-	// RejectedID is the id of that notification. It is "" if the address itself was rejected, and so every notification.
+	// RejectedID is the ID of the rejected notification. It is "" if the address itself was rejected, which blocks
+	// every notification to that address.
 	RejectedID string `json:",omitempty"`
 }
 
-// difference is a message that an applicant is owed.
+// difference describes the message that would bring an applicant up to date on their case. The zero value means that no
+// message is needed.
 type difference struct {
 	topic view.Topic
-	// replaces says what the message does to earlier ones. TopicResult withdraws a message about the result. TopicStatus
-	// replaces any earlier message, as after a restore that may have lost the record of what was sent. "" does neither.
+	// replaces says whether the message must also correct what the applicant was told before:
+	//
+	//   - TopicResult: the message withdraws an earlier message about the result.
+	//   - TopicStatus: the message says that it supersedes all earlier messages. For example, the applicant was told
+	//     that the case was voided, but that is no longer true.
+	//   - "": there is nothing to correct.
 	replaces view.Topic
 }
 
-// differenceTo compares what an applicant was told with the current status, and returns the message that they are
-// owed. Its topic is "" if there is none. The case must have its personal values if its contact has changed.
+// differenceTo decides which message would bring an applicant up to date. It compares what the applicant was last told
+// with the current status of their case. It returns the zero value if no message is needed.
+//
+// If the applicant's contact details have changed, the case's personal data must be loaded, so that the old and new
+// addresses can be compared.
 func (i *informed) differenceTo(current status, presented *presenter.Case, progress *presenter.Progress) difference {
 	owed := difference{topic: current.Topic}
-	// If the promised date is no longer that on the receipt, as after an apology, the message must say so. A plain
-	// status would give the date without saying that it replaces the other.
+	// The promised date may no longer be the one printed on the applicant's receipt. Announce it as a new date, because
+	// a plain status would not say that the printed date is wrong.
 	if current.isInProgress() && progress.PromisedBefore != nil && isDateReliable(progress) {
 		owed.topic = view.TopicNewDate
 	}
-	// A restore may have lost the record of the last message, so this one replaces any earlier one.
+	// A database restore may have lost the record of the last message, so say that this message replaces any earlier
+	// one.
 	if i.mayBeLostInRestore(presented) {
 		owed.replaces = view.TopicStatus
 		return owed
 	}
 
-	// If nothing has been sent to the current address, the recorded status does not count.
+	// What the applicant was last told counts only if it was sent to their current address.
 	notified := i.Status
 	if i.Topic == "" || !isSameContact(presented, i.Contact) {
-		// At this address there is no earlier message to correct, and such an ending asks nothing of the applicant.
+		// No message was sent to this address, so there is none to correct. Stay silent if the case was voided or
+		// withdrawn, or its result was collected, because the applicant has nothing more to do.
 		if current.isNotWorthTelling(presented) {
 			return difference{}
 		}
 
-		// The status is sent to a corrected address, which may have missed messages, and when it asks for documents or
-		// gives a result. So is that of a replacement, whose applicant may know only the number of the voided case.
+		// Send any request, result or ending. Merely being in progress is news in only two situations. If the address
+		// was corrected, the applicant may have missed a message. If this case replaces a voided case, the applicant
+		// may know only the old case number.
 		isReplacement := !presented.File.Predecessor.ReceivedAt.IsZero()
 		isNewAddress := i.Topic != ""
 		if isNewAddress || !current.isInProgress() || isReplacement {
 			return owed
 		}
 
-		// Otherwise they know what their receipt says. Without a receipt there is no printed date to correct.
+		// Otherwise, assume that the applicant knows what their receipt says. Without a receipt, there is no printed
+		// date to correct.
 		onReceipt, hasReceipt := statusOnReceipt(presented)
 		if !hasReceipt {
 			return difference{}
@@ -208,9 +243,12 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		notified = onReceipt
 	}
 
-	// The result is the same if they were told that it was ready, with no ending yet, and no later entry has decided
-	// the case anew. If a part asks for documents, Seq is an entry of that part's journal, and may equal told.Seq by
-	// chance. If a ready case asks for a fee, Seq is that request, and the decision has to be looked up.
+	// Work out whether an earlier message about the result is still true. That is so if the entry that it reported
+	// (notified.Seq) is still the case's latest decision.
+	//
+	// Comparing notified.Seq with current.Seq is not enough. While the applicant is being asked for something, such as
+	// a fee, current.Seq refers to that request and not to the decision. If a child case made the request (current.Part
+	// is set), the number refers to the child's journal, and may match by chance.
 	isSameEntry := notified.Seq == current.Seq && current.Part == ""
 	isStillReady := progress.IsReady && notified.Seq == lastDecision(presented)
 	isSameResult := notified.Ending == "" && (isSameEntry || isStillReady)
@@ -218,26 +256,32 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	case current.follows(notified, presented, progress):
 		return difference{}
 	case notified.Topic == view.TopicResult && isSameResult:
-		// What they were told was true, so it is not replaced, as when the result is not collected, or a fee is due.
-	case notified.Topic == view.TopicResult: // the result or the ending of which they were told no longer holds
+		// Withdraw nothing, because the earlier message was true. For example, the result was never collected, or a fee
+		// is now due.
+	case notified.Topic == view.TopicResult: // the announced result or ending is no longer true
 		owed.replaces = view.TopicResult
-	case notified.Ending != "": // they were told that the case was voided or transferred
+	case notified.Ending != "": // the applicant was told that the case was voided or transferred
 		owed.replaces = view.TopicStatus
-	case notified.isInProgress() && current.isInProgress(): // follows was false, so the date is new to them
+	case notified.isInProgress() && current.isInProgress(): // only the date can have changed
 		owed.topic = view.TopicNewDate
 	}
 	return owed
 }
 
-// mayBeLostInRestore reports whether the applicant may have been told something that is not recorded: the case was
-// open when the database was last restored, and nothing has been sent since.
+// mayBeLostInRestore reports whether the record of the last message to an applicant may be out of date, because the
+// database was restored from a backup. A message sent after that backup would have left no trace.
+//
+// That is possible if the case was open at the last restore, and nothing has been sent since. The result is false for
+// cases that never get messages: confidential cases and cases without contact details.
 func (i *informed) mayBeLostInRestore(d *presenter.Case) bool {
 	restoredAt := d.ConfigLog.LastRestore().At
 	wasOpen := d.Entries[0].At.Before(restoredAt) && !hasEndedBefore(d, restoredAt)
 	return wasOpen && i.At.Before(restoredAt) && contactOf(d.File) != "" && !d.Machine.Confidential
 }
 
-// statusOnReceipt returns the status that the first receipt of a case has told its applicant, if one was issued.
+// statusOnReceipt returns the status that was printed on the applicant's first receipt: the case is in progress, and
+// its result is due on a certain date. Until a message has been sent, this is all that the applicant is assumed to
+// know. hasReceipt is false if no receipt was issued.
 func statusOnReceipt(d *presenter.Case) (_ status, hasReceipt bool) {
 	issuesReceipt := func(e history.Entry) bool { return slices.Contains(e.Issued, procedure.Receipt) }
 	i := slices.IndexFunc(d.History.Entries, issuesReceipt)
@@ -247,8 +291,11 @@ func statusOnReceipt(d *presenter.Case) (_ status, hasReceipt bool) {
 	return status{Topic: view.TopicStatus, Due: d.PromisedAfter(int64(i) + 1)}, true
 }
 
-// contactOf identifies the value of a case that may contain its applicant's address, without revealing it. It returns
-// "" if the case has no such value. A child case has none.
+// contactOf returns a hash of the field that holds the applicant's e-mail address or telephone number. Storing the hash
+// makes it possible to detect a change of address without copying personal data.
+//
+// It returns "" if the case has no such field. It also returns "" for a child case, because the applicant is notified
+// only through the top-level case.
 func contactOf(c *casefile.Case) string {
 	if c.Parent.Case != "" {
 		return ""
@@ -256,7 +303,9 @@ func contactOf(c *casefile.Case) string {
 	return contactIn(c.Data)
 }
 
-// contactIn is [contactOf] for the values of a case or an entry.
+// contactIn returns a hex-encoded hash of the applicant's contact details, taken from a case's field values. The hash
+// lets a change of address be detected without storing personal data. The result is "" if the contact field,
+// [procedure.Phone], is absent.
 func contactIn(data []journal.FieldValue) string {
 	i := slices.IndexFunc(data, func(d journal.FieldValue) bool { return d.Name == procedure.Phone })
 	if i < 0 {
@@ -264,20 +313,24 @@ func contactIn(data []journal.FieldValue) string {
 	}
 
 	commitment := data[i].Commitment
-	if commitment.IsZero() { // the procedure does not treat it as personal, so the journal has its text
+	if commitment.IsZero() { // the field is not declared personal, so the journal has its text
 		commitment = sha256.Sum256([]byte(data[i].Value.Text))
 	}
 	return hex.EncodeToString(commitment[:])
 }
 
-// isSameContact reports whether an earlier [contactOf] a case has the addresses that the case has now. An earlier
-// contact of "" counts as the same, and a former one whose text is not among the personal values as different.
+// isSameContact reports whether the applicant still has the same e-mail address and telephone number as at some earlier
+// time. The second argument is the hash that [contactOf] returned at that time. An empty hash counts as unchanged.
+//
+// Contact details are free text, so retyping them can change the hash without changing the addresses. If the hashes
+// differ, isSameContact therefore looks up the earlier text in the case's personal data, and compares the addresses. It
+// returns false if that text is not available.
 func isSameContact(d *presenter.Case, earlier string) bool {
 	if earlier == "" || earlier == contactOf(d.File) {
 		return true
 	}
 
-	// Two texts can differ and still have the same addresses, so look up the earlier text.
+	// Different texts can contain the same addresses, so look up the earlier text and parse both.
 	var commitment journal.Commitment
 	decoded, _ := hex.DecodeString(earlier)
 	copy(commitment[:], decoded)

@@ -9,21 +9,22 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Diagnostic is an error or a warning about a district file. Path is dotted, as in
-// "units.mot-cua.officers", and list items are numbered from 0.
+// Diagnostic is an error or a warning that [File.Check] found in a district's configuration file. Path locates the
+// problem, as in "units.mot-cua.officers" or "leave.0.from". List items are numbered from 0.
 type Diagnostic struct {
 	Path string
-	// Unknown is the undeclared name, if that is the error.
+	// Unknown is set if the file refers to a unit or officer that it does not declare. It holds the undeclared name.
 	Unknown string
-	// Warning means that the file may still be loaded.
+	// Warning is true if the problem does not prevent the file from being loaded.
 	Warning bool
 	Text    i18n.Text
 }
 
-// Check returns errors and warnings that are detectable in the file alone, such as undeclared or duplicate names,
-// cycles in the tree, and leave that ends before it begins. It does not check what depends on the procedures, such as
-// unbound roles. If it returns only warnings, and Continues has no repeats, the file's Facts have
-// unique keys.
+// Check validates a district's configuration file, and returns any errors and warnings. For example, it reports
+// undeclared or duplicate names, cycles in the tree of units, and leave that ends before it begins.
+//
+// Check does not read procedure definitions, so it cannot detect that a procedure's role has no unit. Nor does it look
+// for duplicates in f.Continues, which the parser reports.
 func (f *File) Check() []Diagnostic {
 	check := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
 	for i := range f.Units {
@@ -51,7 +52,8 @@ func (f *File) Check() []Diagnostic {
 	return check.diagnostics
 }
 
-// checkCode checks the office's code, which may be empty.
+// checkCode validates the district's official code, which is the prefix of its case numbers. The code may be empty. It
+// may contain only capital letters, digits and dots, and must not end with a dot.
 func (c *checker) checkCode(code string) {
 	hasOtherCharacters := strings.Trim(code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != ""
 	if hasOtherCharacters || strings.HasSuffix(code, ".") {
@@ -59,7 +61,9 @@ func (c *checker) checkCode(code string) {
 	}
 }
 
-// checkClasses reports a class that no procedure could declare, and that would therefore silently change no limit.
+// checkClasses validates the names of the district's classes. A class is a label, such as "remote", for which a
+// procedure can set different time limits. A malformed name is an error because no procedure could declare it, so it
+// would silently have no effect.
 func (c *checker) checkClasses(classes []string) {
 	for i, class := range classes {
 		if strings.Trim(class, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
@@ -68,7 +72,8 @@ func (c *checker) checkClasses(classes []string) {
 	}
 }
 
-// checkAllLeave checks each leave of a file, and that no two of them would have the same key as facts.
+// checkAllLeave validates every period of leave in f. It also reports two periods of one officer that start on the same
+// day, because the officer and the start date together are the key under which leave is stored.
 func (c *checker) checkAllLeave(f *File) {
 	seen := map[string]bool{}
 	for i, leave := range f.Leave {
@@ -96,8 +101,9 @@ func (c *checker) checkProcedures(procedures []Procedure) {
 	}
 }
 
-// checkNames checks names that become keys of facts. Each must be unique, non-empty and
-// free of the separators used in keys.
+// checkNames reports an error for each element of list whose name is empty, is a duplicate, or contains a slash, a
+// colon or a space. Those characters are separators in the keys under which the elements are stored. The path of each
+// error is prefix followed by the name.
 func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string) {
 	seen := map[string]bool{}
 	for i := range list {
@@ -112,6 +118,8 @@ func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string
 	}
 }
 
+// checker collects the diagnostics for [File.Check]. Its maps hold the units and officers that the file declares, by
+// id.
 type checker struct {
 	units       map[string]*Unit
 	officers    map[string]bool
@@ -122,6 +130,8 @@ func (c *checker) addError(path string, msg i18n.Msg, args ...any) {
 	c.diagnostics = append(c.diagnostics, Diagnostic{Path: path, Text: i18n.Rewordable(msg, args...)})
 }
 
+// unknown records an error for a name that the file uses but does not declare. The path locates the name in the file.
+// The second argument is the kind of name, such as "unit" or "officer".
 func (c *checker) unknown(path string, text i18n.Text, name string) {
 	c.diagnostics = append(c.diagnostics, Diagnostic{
 		Path: path, Unknown: name,
@@ -129,7 +139,8 @@ func (c *checker) unknown(path string, text i18n.Text, name string) {
 	})
 }
 
-// checkUnit checks a unit's place in the tree, the units that it succeeds, its head and its officers.
+// checkUnit validates one unit of a district's configuration file: its parent, the dissolved units that it replaces,
+// its head and the ids of its officers.
 func (c *checker) checkUnit(unit *Unit) {
 	path := "units." + unit.ID
 	if unit.Parent != "" && c.units[unit.Parent] == nil {
@@ -140,8 +151,9 @@ func (c *checker) checkUnit(unit *Unit) {
 	}
 
 	for _, old := range unit.Succeeds {
-		// A unit that still exists keeps its cases, so a successor would get none. That also holds for "district:unit",
-		// the unit of one continued district, because the file's units are recorded in that district too.
+		// Succeeds lists the dissolved units whose cases this unit takes over, so none of them may still be in the
+		// file. An item "district:unit" names a unit of a district that has merged into this one. The rule applies to
+		// it too, because this file's units are also recorded in that district.
 		if _, id, hasDistrict := strings.Cut(old, ":"); hasDistrict {
 			old = id
 		}
@@ -160,7 +172,7 @@ func (c *checker) checkUnit(unit *Unit) {
 		if !isOfficerID(id) {
 			c.addError(officerPath, "%q cannot be an officer's id; use at most 128 bytes of printable text with a letter or digit, and no space or colon", id)
 		}
-		if isReserved(id) { // it names an actor who is no officer, such as the applicant
+		if isReserved(id) { // such as "applicant", which names an actor who is not an officer
 			c.addError(officerPath, "«%s» is reserved and cannot be an officer's id; choose another", id)
 		}
 		if slices.ContainsFunc(unit.Officers[:i], func(earlier Officer) bool { return earlier.ID == id }) {
@@ -169,8 +181,10 @@ func (c *checker) checkUnit(unit *Unit) {
 	}
 }
 
-// checkHeads warns if no unit above a staffed unit has a head. While that unit's own
-// head is on leave, nobody can assign its cases.
+// checkHeads warns if a staffed unit has units above it, but none of those has a head. If a unit's own head is on leave
+// without a substitute, a head above it assigns its cases. Without such a head, nobody could assign them.
+//
+// There is at most one warning per tree of units, and it points at the root unit.
 func (c *checker) checkHeads(f *File) {
 	warned := map[string]bool{}
 	for i := range f.Units {
@@ -189,8 +203,9 @@ func (c *checker) checkHeads(f *File) {
 	}
 }
 
-// headlessRootAbove returns the highest unit above a unit, if none of those above it has a head. It returns nil if one
-// has, if the unit is a root itself, or if its parents form a cycle.
+// headlessRootAbove checks whether a unit has nobody above it who could stand in for its head. If none of the unit's
+// ancestors has a head, it returns the topmost ancestor. Otherwise it returns nil. It also returns nil if the unit has
+// no parent, or if the parents form a cycle.
 func (c *checker) headlessRootAbove(unit *Unit) *Unit {
 	above := c.units[unit.Parent]
 	for range len(c.units) {
@@ -218,7 +233,7 @@ func (c *checker) isInCycle(unit *Unit) bool {
 			return true
 		}
 	}
-	return false // any cycle further up is reported there
+	return false // a cycle higher up is reported for the units in that cycle
 }
 
 func (c *checker) checkLeave(path string, l Leave) {
@@ -236,11 +251,11 @@ func (c *checker) checkLeave(path string, l Leave) {
 	}
 }
 
-// checkSubstitute warns if the substitute of leave i has a leave that overlaps it. If the two officers substitute for
-// each other in those leaves, only the one that comes first in the file gets the warning.
+// checkSubstitute validates the substitute for the i'th period of leave in the file. It warns if the substitute is also
+// on leave during that period. Two officers who substitute for each other get one warning, not two.
 func (c *checker) checkSubstitute(path string, f *File, i int) {
 	leave := &f.Leave[i]
-	if leave.Substitute == leave.Officer { // checkLeave reports that
+	if leave.Substitute == leave.Officer { // already reported by checkLeave
 		return
 	}
 
@@ -250,7 +265,7 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 			continue
 		}
 		isMutual := other.Substitute == leave.Officer
-		if isMutual && j < i { // the pair was reported with the earlier leave
+		if isMutual && j < i { // already reported for the earlier leave
 			continue
 		}
 
@@ -267,7 +282,8 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 	}
 }
 
-// overlaps reports whether two leaves have any time in common.
+// overlaps reports whether two periods of leave have any time in common. If both are limited to certain hours of the
+// day, those hours must overlap too.
 func (l *Leave) overlaps(other *Leave) bool {
 	if l.To < other.From || other.To < l.From {
 		return false
@@ -281,6 +297,11 @@ func (l *Leave) overlaps(other *Leave) bool {
 	})
 }
 
+// checkBindings validates a list of bindings, each of which says which units perform a role. The prefix is the list's
+// path in the file, such as "roles.".
+//
+// Role names must be valid and unique, and the units must be declared in the file. Units of other districts, written
+// "district:unit", are not checked.
 func (c *checker) checkBindings(prefix string, list []Binding) {
 	checkNames(c, prefix, list, func(b *Binding) string { return b.Role })
 	for _, b := range list {

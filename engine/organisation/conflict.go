@@ -9,9 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Conflicts names the things that edited and current have both changed from base, in different ways. That includes
-// a change to an officer, a unit or a procedure that the other file has removed. If there are none, [Merge] keeps
-// the changes of both. The result is sorted.
+// Conflicts finds the conflicts in a three-way merge of a district's configuration. The files edited and current are
+// two independent modifications of base. Conflicts returns a sorted description of each thing that they changed in
+// different ways, such as "the unit «desk»".
+//
+// It is also a conflict if one file changes an officer, a unit or a procedure that the other file removes. If there are
+// no conflicts, [Merge] keeps the changes of both files.
 func Conflicts(base, edited, current *File) []i18n.Text {
 	inBase := base.parts(nil)
 	bothChanged := func(p part, inEdited, inCurrent any) bool {
@@ -20,18 +23,25 @@ func Conflicts(base, edited, current *File) []i18n.Text {
 	return differing(edited.parts(base), current.parts(base), bothChanged)
 }
 
-// Differences names the things in which a file differs from current, in the same terms as [Conflicts]. It ignores
-// sets, such as the units of a role, and a version that the file leaves out. The result is sorted.
+// Differences compares two versions of a district's configuration. It returns a sorted description of each thing that
+// differs, such as "the unit «desk»". The descriptions match those from [Conflicts], so that the two lists can be
+// compared.
+//
+// Differences looks only at values that can conflict in a merge. It therefore ignores sets, such as the units that
+// perform a role, which can always be merged. If the first file omits a procedure's version, the version counts as
+// unchanged.
 func Differences(file, current *File) []i18n.Text {
 	return differing(file.parts(current), current.parts(nil), func(part, any, any) bool { return true })
 }
 
-// differing names the things that have a part which differs between edited and current, and which counts.
+// differing compares two district files, each flattened into a map by [File.parts]. It returns sorted, unique
+// descriptions of the things whose values differ, such as "the unit «desk»". A difference is included only if the
+// counts function returns true for it.
 func differing(edited, current map[part]any, counts func(p part, inEdited, inCurrent any) bool) (names []i18n.Text) {
 	for _, parts := range []map[part]any{edited, current} {
 		for _, p := range slices.SortedFunc(maps.Keys(parts), func(x, y part) int { return byEnglish(x.of, y.of) }) {
 			if p.field == wholePart && edited[p] != nil && current[p] != nil {
-				continue // its fields are compared one by one
+				continue // both files have this unit, officer or procedure, so compare its fields instead
 			}
 			if !reflect.DeepEqual(edited[p], current[p]) && counts(p, edited[p], current[p]) {
 				names = append(names, p.of)
@@ -45,17 +55,22 @@ func differing(edited, current map[part]any, counts func(p part, inEdited, inCur
 
 func byEnglish(x, y i18n.Text) int { return cmp.Compare(x.EN, y.EN) }
 
-// part is one field of a thing in a file.
+// part identifies one value in a district file, for detecting merge conflicts. For example, the head of the unit "desk"
+// is part{of: "the unit «desk»", field: "head"}. The first field is worded so that it can be shown to the user.
 type part struct {
 	of    i18n.Text
 	field string
 }
 
-// wholePart is the field that holds all of a thing. It conflicts only with the removal of that thing.
+// wholePart is the field name of a part that stands for an entire unit, officer or procedure. Such a part is compared
+// only if one file lacks the thing, to detect that one file changed what the other removed.
 const wholePart = "*"
 
-// parts returns the values in a file that can conflict. Sets, such as Answers or the units of a role, can be merged, so
-// they are no part of their own. A procedure without a version has its version in base, which may be nil.
+// parts flattens a district file into a map, so that two files can be compared value by value to find merge conflicts.
+// Sets, such as the units that perform a role, are left out because they can always be merged.
+//
+// A file may omit a procedure's version to leave it unchanged. The version is then taken from base, the earlier file,
+// unless base is nil.
 func (f *File) parts(base *File) map[part]any {
 	all := map[part]any{
 		{i18n.T("the district's title"), ""}:              f.Title,
@@ -81,8 +96,9 @@ func (f *File) parts(base *File) map[part]any {
 	return all
 }
 
-// addUnitParts adds the fields of each unit, except Succeeds, which is merged as a set. Its officers belong only to the
-// whole, because their posts are parts of the officers.
+// addUnitParts adds each unit's fields to the map that [File.parts] builds for detecting merge conflicts. Each field
+// gets its own key, so that edits to different fields do not conflict. Succeeds is omitted, because it is merged as a
+// set. The officers are handled by addOfficerParts.
 func (f *File) addUnitParts(all map[part]any) {
 	for _, u := range f.Units {
 		unit := i18n.T("the unit «%s»", u.ID)
@@ -97,12 +113,13 @@ func (f *File) addUnitParts(all map[part]any) {
 			"email":      u.Email,
 			"assignment": u.Assignment,
 		}
-		// The keys are sorted only because a pure package may not walk a map in its random order.
+		// The order does not matter, but this package must be deterministic, and so is not allowed to range over a map.
 		for _, field := range slices.Sorted(maps.Keys(fields)) {
 			all[part{unit, field}] = fields[field]
 		}
 
-		// The whole has the roles, so that one file's change to a post conflicts with the other's removal of the unit.
+		// Also add the unit as a single value, which is compared only if one file has removed the unit. Include the
+		// officers' roles, so that changing a role in one file conflicts with removing the unit in the other.
 		roles := map[string][]string{} // by officer
 		for _, o := range u.Officers {
 			roles[o.ID] = o.Roles
@@ -111,10 +128,13 @@ func (f *File) addUnitParts(all map[part]any) {
 	}
 }
 
-// addOfficerParts adds the personal details of each officer, and all their posts as one part. So two files that move
-// an officer to different units conflict, where a merge would give the officer both posts, which neither file meant.
+// addOfficerParts adds the file's officers to a map of values that are compared to detect merge conflicts; see
+// [File.parts]. For each officer it adds their personal details and their posts (their roles in each unit).
+//
+// All of an officer's posts form a single value, so two files that move the officer to different units conflict.
+// Otherwise a merge would put the officer in both units, which neither file intended.
 func (f *File) addOfficerParts(all map[part]any) {
-	posts := map[string]map[string]any{} // by officer and unit
+	posts := map[string]map[string]any{} // by officer, then by unit
 	for _, u := range f.Units {
 		for _, o := range u.Officers {
 			if posts[o.ID] == nil {
@@ -125,7 +145,7 @@ func (f *File) addOfficerParts(all map[part]any) {
 		}
 	}
 
-	// The keys are sorted only because a pure package may not walk a map in its random order.
+	// The order does not matter, but this package must be deterministic, and so is not allowed to range over a map.
 	people := f.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		officer := i18n.T("the officer «%s»", id)
@@ -136,7 +156,8 @@ func (f *File) addOfficerParts(all map[part]any) {
 	}
 }
 
-// addProcedureParts adds the version of each procedure. base is as in [File.parts].
+// addProcedureParts adds each procedure and its version to the map that [File.parts] builds for detecting merge
+// conflicts. If f gives no version for a procedure, the version is taken from base, which may be nil.
 func (f *File) addProcedureParts(all map[part]any, base *File) {
 	for _, p := range f.Procedures {
 		if p.Version == 0 && base != nil {

@@ -1,21 +1,21 @@
-// Package organisation describes one district as of any time: its tree of units, their officers and
-// roles, leave and substitutes, and the units that each role of a procedure is bound to.
+// Package organisation models who works in a district: the tree of units, the officers and their roles, leave and
+// substitutes, and which units perform each role of a procedure. The engine uses it to decide who may act on a case.
+// The administration pages and importers use it to edit a district's configuration.
 //
-// A [File] is a district's configuration. [File.Facts] splits it into facts that change
-// independently. Package register stores their changes, and a [Timeline] folds them into successive
-// values of [View]. A decision reads the view of its own time, so it is possible to check years
-// later who could have acted then.
-//
-// The package does not count working time (see calendar), record who acted (casefile) or
-// parse files (source).
+// A [File] holds a district's configuration. [File.Facts] splits it into facts, which are pieces that can change
+// independently, such as one unit or one period of leave. The engine appends each changed fact to the district's
+// configuration log. A [Timeline] replays those changes, and provides a [View] of the organisation at any time. An
+// auditor can therefore check years later who was allowed to act on a given day.
 //
 //	view := timeline.At(now)
 //	view.BoundUnits("certified-copy", "signer") // [lanh-dao]
 //	view.HasRole("huong", "lanh-dao", "signer") // true
 //
-// A unit's id is opaque and never reused. A unit that takes over from dissolved units names
-// them in Succeeds, and a district that takes over from others names them in Continues. Their
-// open cases then belong to it.
+// A unit's id is opaque, and is never reused. When a unit is dissolved, the unit that takes over its open cases names
+// it in Unit.Succeeds. Likewise, a district that takes over the open cases of other districts names them in
+// File.Continues.
+//
+// Package source parses the configuration files, and package calendar counts working time.
 //
 // The API of this package may change in any release.
 package organisation

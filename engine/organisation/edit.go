@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Unit returns the file's unit with an id, or nil. The caller may change it.
+// Unit returns the unit with the given id, or nil if the file has no such unit. The result points into f.Units, so the
+// caller can use it to edit the file.
 func (f *File) Unit(id string) *Unit {
 	if i := slices.IndexFunc(f.Units, func(u Unit) bool { return u.ID == id }); i >= 0 {
 		return &f.Units[i]
@@ -17,7 +18,7 @@ func (f *File) Unit(id string) *Unit {
 	return nil
 }
 
-// SetPerson gives an officer a name, login and address in every unit that lists them.
+// SetPerson sets an officer's name, login and e-mail address to p, in every unit that lists the officer.
 func (f *File) SetPerson(officer string, p Person) {
 	for _, u := range f.Units {
 		for i := range u.Officers {
@@ -28,10 +29,12 @@ func (f *File) SetPerson(officer string, p Person) {
 	}
 }
 
-// SetPost lists an officer in a unit with exactly these roles. It calls [File.Bind] for each role that the officer
-// gains. For a role that the officer loses, the district's binding drops the file's units in which nobody has it, if
-// somebody has it in another bound unit. It leaves the bindings of built-in roles alone, and does nothing for an
-// unknown unit.
+// SetPost sets the roles that an officer has in a unit, and adds the officer to the unit if necessary. It does nothing
+// if the unit does not exist.
+//
+// SetPost also keeps f.Roles, the list of units for each role, in step with the staff. When the officer gains a role,
+// the unit is added to that role's list. When a unit loses its last officer in a role, the unit is removed, provided
+// that another listed unit has such an officer. Built-in roles, such as administrator, need no such update.
 func (f *File) SetPost(unit, officer string, roles []string) {
 	u := f.Unit(unit)
 	if u == nil {
@@ -39,7 +42,7 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 	}
 
 	i := slices.IndexFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
-	if i < 0 { // the officer is new to this unit, but another may already have their personal details
+	if i < 0 { // new to this unit; copy the personal details from any other unit
 		i = len(u.Officers)
 		u.Officers = append(u.Officers, Officer{ID: officer, Person: f.People()[officer]})
 	}
@@ -50,7 +53,7 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 		had := slices.Contains(old, role)
 		has := slices.Contains(roles, role)
 		switch {
-		case IsBuiltInRole(role): // it counts wherever its holder is, so its binding need not follow the posts
+		case IsBuiltInRole(role): // valid in any unit, so its binding needs no update
 		case has && !had:
 			f.Bind(role, unit)
 		case had && !has:
@@ -59,8 +62,10 @@ func (f *File) SetPost(unit, officer string, roles []string) {
 	}
 }
 
-// Bind adds a unit to the district's binding of a role. If some bound unit has an officer in the role,
-// those that have none are unbound.
+// Bind adds a unit to the list of units that perform a role in the district (f.Roles).
+//
+// It then tidies the list by removing the units in which no officer has the role, provided that some listed unit does
+// have such an officer. Units of other districts are never removed, because the file does not show their staff.
 func (f *File) Bind(role, unit string) {
 	i := slices.IndexFunc(f.Roles, func(b Binding) bool { return b.Role == role })
 	if i < 0 {
@@ -71,7 +76,9 @@ func (f *File) Bind(role, unit string) {
 	f.unbindVacant(role)
 }
 
-// unbindVacant unbinds from a role the file's units in which nobody has it, unless nobody has it in any bound unit.
+// unbindVacant tidies the list of units that perform a role (in f.Roles), by removing the units in which no officer has
+// that role. If none of the listed units has such an officer, the list is left unchanged, so that the role still has a
+// unit. Units that are not in this file are never removed.
 func (f *File) unbindVacant(role string) {
 	isStaffed := func(id string) bool { return f.Unit(id) != nil && len(f.Unit(id).OfficersInRole(role)) > 0 }
 	isVacant := func(id string) bool { return f.Unit(id) != nil && !isStaffed(id) }
@@ -83,8 +90,10 @@ func (f *File) unbindVacant(role string) {
 	}
 }
 
-// RemovePost takes an officer off the list of a unit, and removes their roles as [File.SetPost] does. A head
-// remains the head.
+// RemovePost removes an officer from a unit's list of officers. Like [File.SetPost], it updates the lists of units that
+// perform each role.
+//
+// It does not change the unit's head, because a head need not be one of the unit's officers.
 func (f *File) RemovePost(unit, officer string) {
 	if u := f.Unit(unit); u != nil && u.ListsOfficer(officer) {
 		f.SetPost(unit, officer, nil)
@@ -92,7 +101,8 @@ func (f *File) RemovePost(unit, officer string) {
 	}
 }
 
-// RemoveOfficer removes every mention of an officer: posts, headships, leave and substitutions.
+// RemoveOfficer removes an officer from the file entirely. The officer is removed from every unit, both as a member and
+// as its head. Their leave is deleted, and any leave that names them as the substitute is left without a substitute.
 func (f *File) RemoveOfficer(officer string) {
 	for i := range f.Units {
 		unit := &f.Units[i]
@@ -110,9 +120,11 @@ func (f *File) RemoveOfficer(officer string) {
 	}
 }
 
-// Dissolve removes a unit. Its officers, roles and open cases go to its successor, and the units
-// below it to the one above it. A successor without a head gets its head. It does nothing unless they
-// are two units of the file.
+// Dissolve removes a unit from the file, and hands its officers, role bindings and open cases to the successor unit. If
+// the successor has no head, it also gets the removed unit's head. The removed unit's children become children of its
+// parent.
+//
+// Both arguments are unit ids. Dissolve does nothing if they are equal, or if either unit does not exist.
 func (f *File) Dissolve(unit, successor string) {
 	old, successorUnit := f.Unit(unit), f.Unit(successor)
 	if old == nil || successorUnit == nil || old == successorUnit {
@@ -121,11 +133,11 @@ func (f *File) Dissolve(unit, successor string) {
 
 	successorUnit.Succeeds = append(successorUnit.Succeeds, unit)
 	successorUnit.Head = cmp.Or(successorUnit.Head, old.Head)
-	// A merge without a base keeps the officers of both units, and all their roles.
+	// Merging with a nil base gives the union of both units' officers and roles.
 	successorUnit.Officers = mergeList(false, nil, old.Officers, successorUnit.Officers, officerID, mergeOfficer)
 
-	// The successor takes the unit's place in the list, because the first unit of a binding is its default. It may have
-	// been bound already.
+	// Put the successor at the removed unit's position, because the first unit of a binding is the default. Then remove
+	// duplicates, in case the successor was already bound.
 	rebind := func(bindings []Binding) {
 		for i := range bindings {
 			if at := slices.Index(bindings[i].Units, unit); at >= 0 {
@@ -147,6 +159,7 @@ func (f *File) Dissolve(unit, successor string) {
 	f.Units = slices.DeleteFunc(f.Units, func(u Unit) bool { return u.ID == unit })
 }
 
+// withoutRepeats returns a copy of list that keeps only the first occurrence of each string.
 func withoutRepeats(list []string) (first []string) {
 	for _, s := range list {
 		if !slices.Contains(first, s) {
@@ -156,12 +169,14 @@ func withoutRepeats(list []string) (first []string) {
 	return first
 }
 
-// NewID makes an id of a name: its last word and the initials of the others, as in "mydt" for Đỗ Thị My, cut to 24
-// bytes. A name without a usable word gives "id". A number from 2 follows while the id is reserved or isTaken reports
-// true.
+// NewID derives an unused id for an officer or a unit from its name. The id is the last word of the name followed by
+// the initials of the other words, in lower-case ASCII and cut to 24 bytes. For example, "Đỗ Thị My" gives "mydt". A
+// name without any usable letters or digits gives "id".
+//
+// If the id is reserved or isTaken returns true for it, NewID appends a number: "mydt2", then "mydt3", and so on.
 func NewID(name string, isTaken func(id string) bool) string {
 	const maxStem = 24
-	// Fold keeps the letters of scripts such as Chinese. Dropping them makes it safe to cut the id by bytes.
+	// Fold keeps the letters of scripts such as Chinese. Drop them, so that the id can safely be cut at any byte.
 	keepASCII := func(c rune) rune {
 		if c > 'z' {
 			return -1
@@ -172,7 +187,7 @@ func NewID(name string, isTaken func(id string) bool) string {
 	var last, initials string
 	for word := range strings.FieldsSeq(name) {
 		word = strings.Map(keepASCII, i18n.Fold(word))
-		if word == "" { // such as a dash, or a word in another script
+		if word == "" { // for example a dash, or a word in another script
 			continue
 		}
 		if last != "" {

@@ -7,38 +7,44 @@ import (
 	"strings"
 )
 
-// Kind names the subject of a fact.
+// Kind says what a [Fact] describes, such as a unit or a period of leave.
 type Kind string
 
-// The kinds of facts. Facts of one kind are told apart by their key.
+// These are the kinds of [Fact]. If a district can have several facts of one kind, Fact.Key tells them apart.
 const (
 	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
-	ProvinceFact    Kind = "province"     // the province, whose districts consent to each other; no key
-	WardsFact       Kind = "wards"        // the Wards of a province; no key
-	MemberFact      Kind = "member"       // the Membership of a ward or department; no key
-	ApplyOnlineFact Kind = "apply online" // that the public pages take applications; no key
-	ClassesFact     Kind = "classes"      // the classes of districts to which it belongs; no key
-	AnswersFact     Kind = "answers"      // the consent to another district; key: that district
+	ProvinceFact    Kind = "province"     // the province that the district belongs to; no key
+	WardsFact       Kind = "wards"        // the units and roles that a province prescribes for its wards; no key
+	MemberFact      Kind = "member"       // the district follows its province's configuration; no key
+	ApplyOnlineFact Kind = "apply online" // the public web pages accept applications; no key
+	ClassesFact     Kind = "classes"      // labels, such as "remote", that select time limits; no key
+	AnswersFact     Kind = "answers"      // another district may send requests here; key: that district
 	UnitFact        Kind = "unit"         // a unit with its officers; key: the unit's id
-	LeaveFact       Kind = "leave"        // an officer's absence; key: "officer from"
-	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
-	ProcedureFact   Kind = "procedure"    // the version in force; key: the procedure's name
-	AdoptionFact    Kind = "adoption"     // an adoption by 0.4.0; key: the procedure's name, or none for a calendar
-	TighteningFact  Kind = "tightening"   // a shorter limit, only until 0.4.0; key: "procedure/name"
-	ContinuesFact   Kind = "continues"    // a merger into this district; key: a district that it has taken over
-	ContinuedByFact Kind = "continued by" // a merger into another district; key: that district
+	LeaveFact       Kind = "leave"        // an officer's absence; key: officer, a space, the first day
+	BindingFact     Kind = "binding"      // the units that perform a role; key: "role" or "procedure/role"
+	ProcedureFact   Kind = "procedure"    // the version of a procedure in use; key: the procedure's name
+	// legacy: a choice of version (0.4.0); key: the procedure, or "" for a calendar
+	AdoptionFact    Kind = "adoption"
+	TighteningFact  Kind = "tightening"   // legacy: a shortened time limit (up to 0.4.0); key: "procedure/name"
+	ContinuesFact   Kind = "continues"    // another district has merged into this one; key: that district
+	ContinuedByFact Kind = "continued by" // this district has merged into another; key: that district
 )
 
-// Fact is one piece of an organisation that can change independently. Body is canonical
-// JSON, equal for equal content. In a change, an empty Body removes the fact.
+// Fact is one piece of a district's organisation that can change independently, such as one unit or one officer's
+// leave. Kind and Key identify the fact. Body is its content as canonical JSON, so equal content gives equal strings.
+//
+// A Fact can also represent a change, as in the result of [Diff]. An empty Body then means that the fact is removed.
 type Fact struct {
 	Kind Kind
 	Key  string
 	Body string
 }
 
-// Facts splits the file into facts, sorted by kind and key. The file's calendar is not among
-// them, because package register stores it whole. The file must have passed Check.
+// Facts splits a district's configuration into independent facts, sorted by kind and key. Comparing two such lists with
+// [Diff] gives the changes to record in the district's configuration log. The calendar is not included, because it is
+// stored separately.
+//
+// The file must have passed [File.Check].
 func (f *File) Facts() []Fact {
 	var list []Fact
 	add := func(kind Kind, key string, value any) {
@@ -49,7 +55,7 @@ func (f *File) Facts() []Fact {
 		list = append(list, Fact{kind, key, string(body)})
 	}
 
-	// A setting that is unset has no fact, so Diff gives a removal when a file drops it.
+	// Add no fact for an unset value, so that Diff reports a removal when a file drops the setting.
 	for _, name := range f.Continues {
 		add(ContinuesFact, name, true)
 	}
@@ -71,18 +77,19 @@ func (f *File) Facts() []Fact {
 	if f.ApplyOnline {
 		add(ApplyOnlineFact, "", true)
 	}
-	// The classes are a set, so neither their order nor a repeat may look like a change.
+	// Sort and deduplicate the classes. They are a set, so a different order must not look like a change.
 	if len(f.Classes) > 0 {
 		add(ClassesFact, "", slices.Compact(slices.Sorted(slices.Values(f.Classes))))
 	}
-	// A repeat in Answers is no error, but would give two facts one key. A repeat in Continues is an error that package
-	// source reports.
+	// Answers lists the other districts that may send requests here. The file may repeat a name, but two facts must not
+	// have the same key.
 	for _, name := range withoutRepeats(f.Answers) {
 		add(AnswersFact, name, true)
 	}
 
 	for _, unit := range f.Units {
-		// The same units are recorded in each continued district, but district:unit is a predecessor in only one.
+		// After a merger, this file is recorded in each of the merged districts. A dissolved unit that is written
+		// "district:unit" applies in only one of them, so drop it from the others.
 		unit.Succeeds = f.ownUnits(unit.Succeeds)
 		add(UnitFact, unit.ID, unit)
 	}
@@ -104,12 +111,13 @@ func (f *File) Facts() []Fact {
 	return list
 }
 
-// key identifies a leave. An officer can begin only one leave a day.
+// key returns the Key of the leave's [Fact]: the officer's id and the first day, separated by a space. The key is
+// unique, because an officer cannot have two periods of leave that start on the same day.
 func (l *Leave) key() string { return l.Officer + " " + l.From.String() }
 
-// Diff returns the changes that turn before into after: the facts that were added or changed,
-// and an empty body for each that was removed. Both must be sorted like the result of
-// Facts.
+// Diff returns the changes that turn the facts in before into the facts in after. An added or modified fact is returned
+// as it is in after. A removed fact is returned with an empty Body. Both lists must be sorted by kind and key, as
+// [File.Facts] returns them.
 func Diff(before, after []Fact) []Fact {
 	var changes []Fact
 	for len(before) > 0 || len(after) > 0 {
@@ -132,8 +140,9 @@ func Diff(before, after []Fact) []Fact {
 	return changes
 }
 
-// applyChanges returns a copy of facts with the changes applied. facts must be sorted like the
-// result of Facts.
+// applyChanges returns a copy of facts with the given changes applied, such as those from [Diff]. A change with an
+// empty Body removes a fact, and any other change adds or replaces a fact. The facts must be sorted by kind and key,
+// and the result is sorted in the same way.
 func applyChanges(facts, changes []Fact) []Fact {
 	out := slices.Clone(facts)
 	for _, ch := range changes {

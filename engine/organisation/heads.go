@@ -5,13 +5,15 @@ import (
 	"time"
 )
 
-// HeadsOver returns, sorted, who can act at a given time on a matter that concerns some units and names some officers.
-// That is the head of the lowest unit that contains all the units, or the substitute of an absent head. If the post is
-// vacant, if nobody is present, or if that person is named, it is the next head above. The highest head acts in any
-// case.
+// HeadsOver chooses who should be told of a problem, such as a delay, and returns their ids, sorted. The first two
+// arguments list the units and the officers that are involved in the problem.
 //
-// Units under different roots have one such person for each root. A dissolved unit stands for its successor. A unit
-// that the district does not have is a matter for its highest heads.
+// The search begins at the lowest unit that contains all the involved units. It chooses that unit's head or, during the
+// head's leave, the head's uninvolved substitutes. It moves up one level if the head is involved, or if there is nobody
+// to choose. The highest head is the last resort.
+//
+// If the units are in several trees, each tree gets its own result. A dissolved unit counts as its successor. An
+// unknown unit could be anywhere, so it escalates the problem to the top of every tree.
 func (v *View) HeadsOver(units, named []string, now time.Time) []string {
 	var heads []string
 	for i := range v.resolved {
@@ -24,16 +26,17 @@ func (v *View) HeadsOver(units, named []string, now time.Time) []string {
 	return slices.Compact(heads)
 }
 
-// lowestOver returns the lowest unit that contains those of the units that belong to a root, or nil if none does. If
-// any of the units is unknown, it returns the root.
+// lowestOver returns the lowest common ancestor of the given units in the tree under root. A unit counts as its own
+// ancestor, and units in other trees are ignored. The result is nil if none of the units is in this tree, and root if
+// any unit is unknown.
 func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 	contains := func(a, b *Unit) bool { return a.ID == b.ID || v.IsAbove(a.ID, b.ID) }
 	for _, id := range units {
 		unit := v.Unit(v.CurrentUnit(id))
-		if unit == nil { // an unknown unit is a matter for the highest head
+		if unit == nil { // escalate to the top, because the unit's position is unknown
 			return root
 		}
-		if !contains(root, unit) { // HeadsOver deals with it in the call for its own root
+		if !contains(root, unit) { // HeadsOver calls lowestOver again for the unit's own tree
 			continue
 		}
 
@@ -47,10 +50,14 @@ func (v *View) lowestOver(root *Unit, units []string) (lowest *Unit) {
 	return lowest
 }
 
-// firstImpartial goes from a unit upwards to the first head who is not named and for whom somebody who is not named is
-// present, and returns that head or those substitutes. If there is none, it falls back on the highest head or, if that
-// head is away, on any substitutes who are present and not named. It returns nil if from is nil, or if no unit on the
-// way has a head.
+// firstImpartial chooses who should review a problem. It starts at the given unit and walks up the tree, until it finds
+// a head who is not involved. The second argument lists the officers who are involved.
+//
+// If that head is on leave, the result is the head's substitutes who are present and not involved. If there are none,
+// the search continues upwards.
+//
+// The last resort is the highest head, or the uninvolved substitutes who are acting for that head. The result is nil if
+// the starting unit is nil, or if no unit on the way has a head.
 func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []string {
 	isNamed := func(officer string) bool { return slices.Contains(named, officer) }
 
@@ -62,11 +69,11 @@ func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []strin
 
 		present := slices.DeleteFunc(v.presentFor(unit.Head, now), isNamed)
 		switch {
-		case len(present) == 0: // the head is present but named, or away with no substitute who can act
+		case len(present) == 0: // the head is present but involved, or on leave with no substitute who can act
 			fallback = []string{unit.Head}
 		case isNamed(unit.Head):
-			// A substitute acts in the head's name, and so is no impartial judge of a finding that names the head. If
-			// no head above can take it, the substitute is still a better choice than the named head.
+			// A substitute acts in the head's name, and so is not impartial when the head is involved. Keep looking
+			// higher up, but prefer the substitute to the involved head as a last resort.
 			fallback = present
 		default:
 			return present
@@ -75,7 +82,8 @@ func (v *View) firstImpartial(from *Unit, named []string, now time.Time) []strin
 	return fallback
 }
 
-// presentFor returns an officer who is present, or else those of their substitutes who are.
+// presentFor returns the ids of the people who can do an officer's work at the given time. If the officer is not on
+// leave, that is the officer alone. Otherwise it is the officer's substitutes who are not on leave themselves.
 func (v *View) presentFor(officer string, now time.Time) (present []string) {
 	if v.AwayUntil(officer, now).IsZero() {
 		return []string{officer}

@@ -9,29 +9,33 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// ErrOrder means that a change would take effect before one that is already recorded.
+// ErrOrder is returned by [Timeline.With] for a change whose time or position is out of order with the changes already
+// recorded.
 var ErrOrder = errors.New("recorded out of order")
 
-// Timeline is the organisation of one district through time. It is immutable and safe
-// for concurrent use, and a nil Timeline is empty. With returns a longer one that shares
-// whatever did not change.
+// Timeline is the history of one district's organisation: its units, staff, role bindings and procedure versions. It is
+// built from the records of the district's configuration log, and provides a [View] for any time.
+//
+// A Timeline is immutable and safe for concurrent use. A nil Timeline is empty. [Timeline.With] returns an extended
+// timeline, which shares the unchanged data.
 type Timeline struct {
-	moments []moment // ascending by instant and by position
-	facts   []Fact   // as of the last moment
+	moments []moment // sorted by time and by position in the configuration log
+	facts   []Fact   // the configuration after the last moment
 }
 
+// moment is one point in a [Timeline]: a time, and the view that results from the changes recorded at that time.
 type moment struct {
 	at   time.Time
 	view *View
-	// isIdle is set if the records changed nothing but the position.
+	// isIdle is true if the moment only advanced the log position, and left the organisation unchanged.
 	isIdle bool
 }
 
 // emptyView is the view before the first record.
 var emptyView = new(View)
 
-// At returns the view as of the last record strictly before a given time, so a change recorded at
-// exactly that time does not count yet. It never returns nil.
+// At returns the district's organisation as it was at the given instant. A change recorded at exactly that instant is
+// not yet included. At never returns nil: before the first change, the view is empty.
 func (t *Timeline) At(instant time.Time) *View {
 	if n := t.countBefore(instant); n > 0 {
 		return t.moments[n-1].view
@@ -39,8 +43,8 @@ func (t *Timeline) At(instant time.Time) *View {
 	return emptyView
 }
 
-// NextChange returns the time of the first [Timeline.With] at or after from, or zero if there is
-// none.
+// NextChange returns the time of the first change to the organisation at or after the given time. It returns the zero
+// time if there is no such change.
 func (t *Timeline) NextChange(from time.Time) time.Time {
 	for n := t.countBefore(from); t != nil && n < len(t.moments); n++ {
 		if !t.moments[n].isIdle {
@@ -50,7 +54,8 @@ func (t *Timeline) NextChange(from time.Time) time.Time {
 	return time.Time{}
 }
 
-// countBefore returns the number of moments strictly before an instant.
+// countBefore returns how many elements of t.moments have a time strictly before instant. It returns 0 for a nil
+// timeline.
 func (t *Timeline) countBefore(instant time.Time) int {
 	if t == nil {
 		return 0
@@ -62,8 +67,9 @@ func (t *Timeline) countBefore(instant time.Time) int {
 	return n
 }
 
-// HasServedSince reports whether an officer serves now, and no record after a given time left them
-// without a post.
+// HasServedSince reports whether an officer is currently serving (heads a unit or has a role), and has not been removed
+// at any point after the given time. Sign-in uses it so that a token stays invalid even if a removed officer is later
+// reappointed.
 func (t *Timeline) HasServedSince(officer string, since time.Time) bool {
 	if !t.Latest().IsServing(officer) {
 		return false
@@ -72,7 +78,7 @@ func (t *Timeline) HasServedSince(officer string, since time.Time) bool {
 	return !slices.ContainsFunc(later, func(m moment) bool { return !m.view.IsServing(officer) })
 }
 
-// Latest returns the view after the last record, whatever its time.
+// Latest returns the organisation after all recorded changes, regardless of their times. It never returns nil.
 func (t *Timeline) Latest() *View {
 	if t == nil || len(t.moments) == 0 {
 		return emptyView
@@ -80,8 +86,8 @@ func (t *Timeline) Latest() *View {
 	return t.moments[len(t.moments)-1].view
 }
 
-// Unit returns the latest version of a unit, even a dissolved one, or nil if it never
-// existed.
+// Unit returns the most recent description of the unit with the given id, even if the unit has since been dissolved. It
+// returns nil if the unit never existed.
 func (t *Timeline) Unit(id string) *Unit {
 	if t == nil {
 		return nil
@@ -89,7 +95,7 @@ func (t *Timeline) Unit(id string) *Unit {
 	return lastUnit(t.moments, id)
 }
 
-// UnitAt is like [Timeline.Unit], but considers only the records strictly before a given time.
+// UnitAt is like [Timeline.Unit], but ignores changes recorded at or after the given instant.
 func (t *Timeline) UnitAt(id string, instant time.Time) *Unit {
 	if t == nil {
 		return nil
@@ -106,7 +112,8 @@ func lastUnit(moments []moment, id string) *Unit {
 	return nil
 }
 
-// FormerUnits returns the last version of each dissolved unit, sorted by id.
+// FormerUnits returns the units that once existed but have been dissolved, sorted by id. Each unit is described as it
+// was just before it was dissolved.
 func (t *Timeline) FormerUnits() []Unit {
 	if t == nil {
 		return nil
@@ -114,7 +121,7 @@ func (t *Timeline) FormerUnits() []Unit {
 	latest := t.Latest()
 	compareID := func(unit Unit, id string) int { return strings.Compare(unit.ID, id) }
 
-	// Going backwards meets the last version of each unit first.
+	// Go backwards, so that the last version of each unit is found first.
 	var former, justRead []Unit
 	for _, m := range slices.Backward(t.moments) {
 		units := m.view.resolved
@@ -133,7 +140,7 @@ func (t *Timeline) FormerUnits() []Unit {
 	return former
 }
 
-// Facts returns the facts after the last record, sorted.
+// Facts returns the district's latest configuration as a list of [Fact] values, sorted by kind and key.
 func (t *Timeline) Facts() []Fact {
 	if t == nil {
 		return nil
@@ -141,17 +148,19 @@ func (t *Timeline) Facts() []Fact {
 	return t.facts
 }
 
-// Preview returns the units, bindings and other facts that would be in force after a file was
-// recorded. The file must have passed Check.
+// Preview returns the view that would result from recording the district file f. It does not modify t. The file must
+// have passed [File.Check].
 func (t *Timeline) Preview(f *File) (*View, error) {
 	v := t.Latest()
 	return v.with(v.position, v.zone, t.DiffFile(f))
 }
 
-// With returns a new timeline with changes recorded at a given time. position is the register
-// position of the last change, and zone that of the calendar in force. It returns ErrOrder if the
-// time is before the last record's or the position does not grow, and a *ChangeError for the first
-// change that is malformed or removes a fact that does not exist.
+// With returns a new timeline that extends t by a set of changes, all recorded at the same time. The position parameter
+// is the position of the last change in the district's configuration log. The zone parameter is the time zone of the
+// district's calendar.
+//
+// With returns [ErrOrder] if the time is earlier than the previous time, or if the position does not increase. It
+// returns a [*ChangeError] if a change is malformed or removes something that does not exist.
 func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, changes []Fact) (*Timeline, error) {
 	var moments []moment
 	if t != nil {
@@ -176,8 +185,11 @@ func (t *Timeline) With(position int64, at time.Time, zone calendar.Zone, change
 	}, nil
 }
 
-// WithPosition is [Timeline.With] for records that do not change the organisation: only the
-// position moves, and [Timeline.NextChange] skips them. They must come after the last record.
+// WithPosition returns a copy of t that accounts for one more record in the district's configuration log. Use it
+// instead of [Timeline.With] for a record that does not change the organisation.
+//
+// The arguments are the record's position and time. The caller must ensure that they follow those of the previous
+// record.
 func (t *Timeline) WithPosition(position int64, at time.Time) *Timeline {
 	var moments []moment
 	if t != nil {
@@ -188,13 +200,15 @@ func (t *Timeline) WithPosition(position int64, at time.Time) *Timeline {
 	return &Timeline{moments: append(slices.Clip(moments), moment{at: at, view: &view, isIdle: true}), facts: t.Facts()}
 }
 
-// DiffFile returns the changes that recording a file makes. The file must have passed Check.
+// DiffFile returns the changes that turn the district's latest configuration into the configuration in f. The file must
+// have passed [File.Check]. Facts of the kind [AdoptionFact] are left alone, because a file never contains them.
 func (t *Timeline) DiffFile(f *File) []Fact {
 	return slices.DeleteFunc(Diff(t.Facts(), f.Facts()), func(change Fact) bool { return change.Kind == AdoptionFact })
 }
 
-// Versions returns the versions of a procedure that the district has run, in that order. 0 stands
-// for a time after the first in which it ran none.
+// Versions returns the versions of a procedure that the district has adopted, in order of adoption. A 0 marks a point
+// at which the district stopped running the procedure. For example, [1 2 0 3] means that it ran versions 1 and 2,
+// stopped, and later adopted version 3.
 func (t *Timeline) Versions(procedure string) []int {
 	if t == nil {
 		return nil
@@ -202,12 +216,14 @@ func (t *Timeline) Versions(procedure string) []int {
 	return t.versionsIn(procedure, len(t.moments))
 }
 
-// VersionsBefore is Versions as of a given time. Its last element is the version in force then.
+// VersionsBefore is like [Timeline.Versions], but ignores changes recorded at or after the given instant. The last
+// element, if any, is the version that applied at that instant.
 func (t *Timeline) VersionsBefore(procedure string, instant time.Time) []int {
 	return t.versionsIn(procedure, t.countBefore(instant))
 }
 
-// versionsIn is Versions for the first n moments.
+// versionsIn returns the successive versions of a procedure that the district ran during the first n elements of
+// t.moments. A 0 marks a point at which the district stopped running the procedure.
 func (t *Timeline) versionsIn(procedure string, n int) (versions []int) {
 	last := 0
 	for i := range n {

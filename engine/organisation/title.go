@@ -7,8 +7,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Abbreviates reports whether one title of a unit may be short for another: its words, or their initials, occur in
-// the other in the same order. Both must begin alike, apart from the word "Phòng".
+// Abbreviates reports whether short could be an abbreviation of long, where both are Vietnamese titles of units. For
+// example, "VH-XH" abbreviates "Phòng Văn hóa - Xã hội". District setup uses it to recognise a unit that is written in
+// several ways.
+//
+// Each word or initial of short must match a word of long, in the same order. The first words must match, except that
+// short may omit a leading "Phòng" (office). Both titles need at least two words or initials.
 func Abbreviates(short, long string) bool {
 	unmatched := wordsOfTitle(short)
 	all := wordsOfTitle(long)
@@ -28,8 +32,8 @@ func Abbreviates(short, long string) bool {
 	return len(unmatched) == 0
 }
 
-// wordsOfTitle returns the folded words of a title, without "và". Each letter of an abbreviation such as "HĐND" is a
-// word.
+// wordsOfTitle splits a Vietnamese title into lower-case words without diacritics, and drops the word "và" (and). An
+// upper-case abbreviation is split into its letters. For example, "Phòng VH và XH" gives [phong v h x h].
 //
 //i18n:keep vocabulary
 func wordsOfTitle(title string) (words []string) {
@@ -53,10 +57,11 @@ func isAlike(a, b string) bool {
 	return a == b || (hasInitial && a[0] == b[0])
 }
 
-// maxSlug is the most bytes of an id that is made of a title.
+// maxSlug is the maximum length of the result of Slug, in bytes.
 const maxSlug = 48
 
-// Slug makes an id of a title, such as "phuong-an-hoa". It is "" if the title has no Latin letter or digit.
+// Slug derives an id from a title. For example, "Phường An Hòa" gives "phuong-an-hoa". The id is cut to at most 48
+// bytes. It is "" if the title has no Latin letter or digit.
 func Slug(title string) string {
 	var words []string
 	for word := range strings.FieldsSeq(title) {

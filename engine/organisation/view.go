@@ -8,8 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// View is an organisation as of one point in time. It is immutable and safe for concurrent use.
-// Callers must not modify what its methods return.
+// View is a snapshot of a district's organisation at one point in time: its units, staff, leave, role bindings and
+// procedure versions. Use [Timeline.At] to obtain one.
+//
+// A View is immutable and safe for concurrent use. Callers must not modify the values that its methods return.
 type View struct {
 	position    int64
 	code        string
@@ -18,24 +20,25 @@ type View struct {
 	membership  *Membership
 	applyOnline bool
 	classes     []string      // sorted; replaced and never modified
-	zone        calendar.Zone // for the local dates of leave
-	units       table[Unit]   // as recorded
-	resolved    []Unit        // the same units, with their divisions resolved
+	zone        calendar.Zone // the time zone in which dates of leave are interpreted
+	units       table[Unit]   // as recorded, so Division may be empty
+	resolved    []Unit        // the same units in the same order, with inherited divisions filled in
 	leave       table[Leave]
 	bindings    table[[]string]
 	procedures  versionTable
 	tightenings table[[]TightenedLimit]
-	successors  table[[]string] // by dissolved unit
-	continues   table[bool]     // by district
-	continuedBy table[bool]     // by district; at most one
-	answers     table[bool]     // by district
+	successors  table[[]string] // keyed by the id of the dissolved unit
+	continues   table[bool]     // set of district ids
+	continuedBy table[bool]     // set of at most one district id
+	answers     table[bool]     // set of district ids
 }
 
-// Position returns the position of the last register record in the view, or 0 before the
-// first.
+// Position returns the position in the district's configuration log of the last record that the view includes. It
+// returns 0 for an empty view.
 func (v *View) Position() int64 { return v.position }
 
-// Continues returns the districts whose open cases this one has taken over, sorted.
+// Continues returns the sorted ids of the districts whose open cases this district has taken over, for example in a
+// merger.
 func (v *View) Continues() []string {
 	var names []string
 	for i := range v.continues {
@@ -44,7 +47,8 @@ func (v *View) Continues() []string {
 	return names
 }
 
-// ContinuedBy returns the district that has taken over this one's cases, or "".
+// ContinuedBy returns the id of the district that has taken over this district's cases, for example in a merger. It
+// returns "" if there is none.
 func (v *View) ContinuedBy() string {
 	if len(v.continuedBy) == 0 {
 		return ""
@@ -52,11 +56,15 @@ func (v *View) ContinuedBy() string {
 	return v.continuedBy[0].name
 }
 
-// Classes returns the classes of the district, sorted. The caller must not change the list.
+// Classes returns the sorted categories to which the district belongs, such as "remote". Procedures can set different
+// time limits for each class. The caller must not modify the result.
 func (v *View) Classes() []string { return v.classes }
 
-// IsDepartment reports whether some of the district's units state a level, and none is of the commune level.
-// A member stays what it was when it joined.
+// IsDepartment reports whether the district is a department: an office above the commune, which is the lowest level of
+// government.
+//
+// If the district takes its configuration from a province, the answer was fixed when it began to do so. Otherwise the
+// answer comes from the Level of its units. At least one unit must state a level, and none may state "commune".
 func (v *View) IsDepartment() bool {
 	if v.membership != nil {
 		return v.membership.IsDepartment
@@ -64,7 +72,8 @@ func (v *View) IsDepartment() bool {
 	return areAboveCommune(v.resolved)
 }
 
-// IsDepartment reports whether some of the file's units state a level, and none is of the commune level.
+// IsDepartment reports whether the file describes a department, an office above the lowest (commune) level of
+// government. That is so if at least one unit has a Level, and no unit has the level "commune".
 func (f *File) IsDepartment() bool { return areAboveCommune(f.Units) }
 
 func areAboveCommune(units []Unit) bool {
@@ -72,14 +81,15 @@ func areAboveCommune(units []Unit) bool {
 	return statesLevel && !slices.ContainsFunc(units, func(u Unit) bool { return u.Level == "commune" })
 }
 
-// Province returns the province whose districts consent to each other, and whose desks receive applications for each
-// other, or "".
+// Province returns the id of the district's province, or "" if it has none. Districts of the same province may send
+// each other requests, and their front desks receive applications for each other.
 func (v *View) Province() string { return v.province }
 
-// ApplyOnline reports whether the server's own public pages take applications for the district.
+// ApplyOnline reports whether applicants can apply to the district on the server's own public web pages.
 func (v *View) ApplyOnline() bool { return v.applyOnline }
 
-// Answers returns the other districts to which this one consents by name, sorted; see [View.ConsentsTo].
+// Answers returns the sorted ids of the districts that this district has explicitly agreed to work for, for example by
+// giving opinions on their cases. Some other districts need no such agreement; see [View.ConsentsTo].
 func (v *View) Answers() []string {
 	var names []string
 	for i := range v.answers {
@@ -88,15 +98,19 @@ func (v *View) Answers() []string {
 	return names
 }
 
-// ConsentsTo reports whether the district lets another one name it: send it requests and child cases, and delegate
-// roles to its units. asker is the organisation of that other district. It consents if both are in one province, or if
-// it answers a district of the asker's lineage, or belongs to that lineage itself.
+// ConsentsTo reports whether this district accepts work from another district, such as a request for an opinion. The
+// arguments are the other district's id and view. The other district needs this consent to open child cases here, or to
+// bind its roles to this district's units.
+//
+// Consent is given if both districts are in the same province, if [View.Answers] lists the other district, or if a
+// merger links the two districts.
 func (v *View) ConsentsTo(district string, asker *View) bool {
 	if v.province != "" && v.province == asker.province {
 		return true
 	}
 
-	// A district works on the cases of those that it continues, so consent that is given to one counts for both.
+	// The asking district may have taken over other districts, or been taken over itself. Together these form its
+	// lineage, and consent for any one of them covers the asker too.
 	isOfLineage := func(name string) bool {
 		return name == district || name == asker.ContinuedBy() || slices.Contains(asker.Continues(), name)
 	}
@@ -128,10 +142,12 @@ func (v *View) Leave() []Leave {
 	return list
 }
 
-// Successors returns the existing units that succeeded a dissolved unit, directly or
-// indirectly. It returns nil for a unit that still exists.
+// Successors returns the ids of the existing units that have taken over from a dissolved unit. If a successor was
+// dissolved in turn, its own successors are returned in its place. The result is nil for a unit that still exists.
 func (v *View) Successors(unit string) []string { return v.findSuccessors(unit, len(v.successors)) }
 
+// findSuccessors returns the ids of the existing units that have taken over from a dissolved unit, following chains of
+// successors. maxDepth bounds the recursion, in case the successors form a cycle.
 func (v *View) findSuccessors(unit string, maxDepth int) []string {
 	direct := v.successors.find("", unit)
 	if direct == nil || maxDepth < 0 || v.Unit(unit) != nil {
@@ -149,8 +165,8 @@ func (v *View) findSuccessors(unit string, maxDepth int) []string {
 	return existing
 }
 
-// CurrentUnit returns the first successor of a dissolved unit, and any other unit
-// unchanged.
+// CurrentUnit returns the id of the unit that now does the work of the given unit. That is the first successor if the
+// unit was dissolved and has successors, and otherwise the unit itself.
 func (v *View) CurrentUnit(unit string) string {
 	if units := v.Successors(unit); len(units) > 0 {
 		return units[0]
@@ -174,10 +190,14 @@ func (v *View) IsAbove(a, b string) bool {
 	return false
 }
 
-// BoundUnits returns the units that a role of a procedure is bound to, the default unit
-// first. The procedure's own binding takes precedence over the district's. A role written
-// rank@body needs no binding of its own; see [UnitsOfBody]. An opinion, whose procedure is named
-// PARENT--NAME, has the bindings of its parent.
+// BoundUnits returns the ids of the units that perform a role in a procedure, with the default unit first. It returns
+// nil if there are none.
+//
+// A district can choose units for one procedure, and these override its general choice for the role. Pass "" as the
+// procedure to get the general choice. A child procedure that the compiler generated, such as "permit--opinion", uses
+// the units of its parent ("permit").
+//
+// If a role such as "head@tax" has no units of its own, the units of its body ("tax") are used; see [UnitsOfBody].
 func (v *View) BoundUnits(procedure, role string) []string {
 	procedure, _, _ = strings.Cut(procedure, "--")
 	_, body, hasBody := strings.Cut(role, "@")
@@ -195,13 +215,17 @@ func (v *View) BoundUnits(procedure, role string) []string {
 	return nil
 }
 
-// BindsByProcedure reports whether any procedure has bindings of its own.
+// BindsByProcedure reports whether any procedure has role bindings of its own, which override the district's general
+// bindings.
 func (v *View) BindsByProcedure() bool {
 	return slices.ContainsFunc(v.bindings, func(binding row[[]string]) bool { return binding.owner != "" })
 }
 
-// UnitsOfBody returns the units to which a role written rank@body belongs: those of the body's units in which
-// somebody has the rank, or else the first. find returns a unit by its id, or nil.
+// UnitsOfBody chooses which units of a body should perform one of the body's roles. A body is an office that may
+// consist of several units. Its roles have names such as "head@tax", for the head of the tax office.
+//
+// Given the ids of the body's units, UnitsOfBody returns those in which some officer has the role. If nobody has the
+// role, it returns just the first unit. The find function looks up a unit by id, and returns nil if there is none.
 func UnitsOfBody(units []string, role string, find func(id string) *Unit) []string {
 	if len(units) < 2 {
 		return units
@@ -217,7 +241,8 @@ func UnitsOfBody(units []string, role string, find func(id string) *Unit) []stri
 	return staffed
 }
 
-// HasRole reports whether an officer has a role in a unit in their own right.
+// HasRole reports whether an officer has a role in the given unit. Acting as a substitute for a colleague does not
+// count.
 func (v *View) HasRole(officer, unit, role string) bool {
 	u := v.Unit(unit)
 	if u == nil {
@@ -231,12 +256,13 @@ func (v *View) HasRole(officer, unit, role string) bool {
 	return false
 }
 
-// IsServing reports whether a person heads any unit or has a role in one.
+// IsServing reports whether a person is on the district's staff, which means that they head a unit or have a role in a
+// unit.
 func (v *View) IsServing(officer string) bool {
 	return slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.HasMember(officer) })
 }
 
-// People returns the ids of all serving officers, sorted.
+// People returns the sorted ids of everybody who heads a unit or has a role in a unit.
 func (v *View) People() []string {
 	var all []string
 	for _, u := range v.resolved {
@@ -270,8 +296,8 @@ func (v *View) HeadsAnyUnit(officer string) bool {
 	return officer != "" && slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.Head == officer })
 }
 
-// Oversees reports whether an officer heads a unit or any unit above it. A dissolved unit is
-// overseen by whoever oversees one of its successors.
+// Oversees reports whether an officer is the head of the given unit or of any unit above it. For a dissolved unit, it
+// reports whether the officer oversees any of the units that took over from it.
 func (v *View) Oversees(officer, unit string) bool {
 	heads := func(id string) bool {
 		for u := v.Unit(id); u != nil && officer != ""; u = v.Unit(u.Parent) {
@@ -284,9 +310,9 @@ func (v *View) Oversees(officer, unit string) bool {
 	return heads(unit) || slices.ContainsFunc(v.Successors(unit), heads)
 }
 
-// IsInCharge reports whether an officer is responsible for assigning a unit's cases at a given
-// time. The unit's head is. If there is no head, or the head is on leave without a present
-// substitute, so is the next head above, so that one person's absence does not hold up the cases.
+// IsInCharge reports whether an officer is responsible for assigning a unit's cases at the given time. The unit's head
+// always is. If the unit has no head, or the head is on leave with no substitute present, the next head above is
+// responsible too. This keeps one person's absence from holding up the cases.
 func (v *View) IsInCharge(officer, unit string, now time.Time) bool {
 	for u := v.Unit(unit); u != nil; u = v.Unit(u.Parent) {
 		if officer != "" && u.Head == officer {
@@ -299,14 +325,15 @@ func (v *View) IsInCharge(officer, unit string, now time.Time) bool {
 	return false
 }
 
-// Leads reports whether an officer heads a unit or, if it was dissolved, one of its
-// successors.
+// Leads reports whether an officer is the head of the given unit. For a dissolved unit, it reports whether the officer
+// heads any of the units that took over from it. Unlike [View.Oversees], it ignores the heads of higher units.
 func (v *View) Leads(officer, unit string) bool {
 	heads := func(id string) bool { return v.IsHead(officer, id) }
 	return heads(unit) || slices.ContainsFunc(v.Successors(unit), heads)
 }
 
-// StandsInFor returns the officers for whom an officer substitutes at a given time, sorted.
+// StandsInFor returns the sorted ids of the colleagues who are on leave at the given time and have this officer as
+// their substitute.
 func (v *View) StandsInFor(officer string, now time.Time) []string {
 	var list []string
 	for i := range v.leave {
@@ -318,7 +345,8 @@ func (v *View) StandsInFor(officer string, now time.Time) []string {
 	return slices.Compact(list)
 }
 
-// IsSubstitute reports whether an officer substitutes for another at a given time.
+// IsSubstitute reports whether the first officer is standing in for the second, who must be on leave at the given time.
+// Both officers are given by id.
 func (v *View) IsSubstitute(officer, other string, now time.Time) bool {
 	for i := range v.leave {
 		if l := &v.leave[i].value; l.Substitute == officer && l.Officer == other && v.isDuring(l, now) {
@@ -328,11 +356,12 @@ func (v *View) IsSubstitute(officer, other string, now time.Time) bool {
 	return false
 }
 
-// isDuring reports whether an instant falls within a leave, by local time.
+// isDuring reports whether the time now falls within the leave l, in the district's time zone.
 func (v *View) isDuring(l *Leave, now time.Time) bool { return !v.leaveEnd(l, now).IsZero() }
 
-// leaveEnd returns when the absence under a leave that contains now ends, or zero if now is
-// not within that leave.
+// leaveEnd returns the time at which an officer returns from the given leave. It returns the zero time if now is
+// outside the leave. A whole-day leave ends at midnight after its last date. A leave for certain hours of each day ends
+// when the current range of hours ends.
 func (v *View) leaveEnd(leave *Leave, now time.Time) time.Time {
 	today := v.zone.DateOf(now)
 	if today < leave.From || leave.To < today {
@@ -352,8 +381,8 @@ func (v *View) leaveEnd(leave *Leave, now time.Time) time.Time {
 	return time.Time{}
 }
 
-// AwayUntil returns when the leave that an officer is on at now ends, or zero if they
-// are present.
+// AwayUntil returns the time at which an officer's current leave ends, or the zero time if the officer is not on leave
+// at the given time. If several periods of leave include that time, it returns the latest end.
 func (v *View) AwayUntil(officer string, now time.Time) time.Time {
 	var until time.Time
 	for i := range v.leave {
@@ -366,8 +395,8 @@ func (v *View) AwayUntil(officer string, now time.Time) time.Time {
 	return until
 }
 
-// OfficersInRole returns, in file order, the officers who have a role in a unit in their
-// own right. If there are none, the role is vacant there.
+// OfficersInRole returns the ids of the officers who have a role in a unit, in the order of the district file.
+// Substitutes are not included. An empty result means that the role is vacant in that unit.
 func (v *View) OfficersInRole(unit, role string) []string {
 	u := v.Unit(unit)
 	if u == nil {
@@ -393,15 +422,18 @@ func (v *View) Procedures() []string {
 	return names
 }
 
-// OnlyOversees reports whether the district runs no procedure and binds no role of one, as the
-// offices of a province do.
+// OnlyOversees reports whether the district only supervises others, as the offices of a province do. Such a district
+// runs no procedures, and binds only built-in roles such as [Auditor].
 func (v *View) OnlyOversees() bool {
 	bindsProcedureRole := func(binding row[[]string]) bool { return !IsBuiltInRole(binding.name) }
 	return !slices.ContainsFunc(v.bindings, bindsProcedureRole) && len(v.procedures.rows()) == 0
 }
 
-// Tightened returns the district's shorter limits for a timer or state of a procedure,
-// one for each declared limit, or nil if it has none.
+// Tightened returns the shorter time limits that the district has set for one timer or state of a procedure, or nil if
+// there are none. Only release 0.4.0 and earlier allowed a district to shorten limits.
+//
+// The name parameter identifies the timer or state. The result is a list because a timer or state can have different
+// limits for different conditions.
 func (v *View) Tightened(procedure, name string) []TightenedLimit {
 	if items := v.tightenings.find(procedure, name); items != nil {
 		return *items
@@ -409,22 +441,24 @@ func (v *View) Tightened(procedure, name string) []TightenedLimit {
 	return nil
 }
 
-// Vacancies returns the sorted, disjoint intervals within [from, to) in which nobody
-// could work for a unit in a role: either nobody had the role, or all who had it were on
-// leave without a present substitute. Times at which the unit did not exist are not
-// vacancies. The barred officers do not count as having the role.
+// Vacancies returns the periods within [from, to) in which nobody could perform a role in a unit. Either no officer had
+// the role, or every such officer was on leave with no substitute present. The periods are sorted and do not overlap.
+// Time during which the unit did not exist is not a vacancy.
+//
+// The optional last arguments name officers to disregard. For example, an officer who asked for an opinion may not also
+// give it.
 func (t *Timeline) Vacancies(unit, role string, from, to time.Time, barred ...string) []calendar.Pause {
 	isBarred := func(officer string) bool { return slices.Contains(barred, officer) }
 	return t.periodsWithout(from, to, (*View).IsCovered, func(v *View) []string {
 		if v.Unit(unit) == nil {
-			return []string{""} // a placeholder who is never on leave
+			return []string{""} // a placeholder officer who is never on leave, so that no vacancy is reported
 		}
 		return slices.DeleteFunc(v.OfficersInRole(unit, role), isBarred)
 	})
 }
 
-// Absences returns the sorted, disjoint intervals within [from, to) in which an officer
-// was on leave, with or without a substitute. Leave counts only from when it was recorded.
+// Absences returns the periods within [from, to) in which an officer was on leave, with or without a substitute. The
+// periods are sorted and do not overlap. Backdated leave counts only from the time at which it was recorded.
 func (t *Timeline) Absences(officer string, from, to time.Time) []calendar.Pause {
 	return t.periodsWithout(from, to, (*View).isPresent, func(*View) []string { return []string{officer} })
 }
@@ -433,21 +467,24 @@ func (v *View) isPresent(officer string, at time.Time) bool {
 	return v.AwayUntil(officer, at).IsZero()
 }
 
-// periodsWithout returns the intervals within [from, to) in which none of the people was available. people names them
-// for each view, and a view for which it names nobody counts for all its time.
+// periodsWithout returns the periods within [from, to) in which no member of a group of officers was available. An
+// empty group counts as unavailable.
+//
+// The people function lists the group's members. It is called for each version of the organisation, because the group
+// can change. The isAvailable function tests one officer at one time.
 func (t *Timeline) periodsWithout(
 	from, to time.Time, isAvailable func(*View, string, time.Time) bool, people func(*View) []string,
 ) []calendar.Pause {
 	var periods []calendar.Pause
 	for from.Before(to) {
-		// Each pass covers the time for which one view is in force.
+		// Each iteration covers the time during which one view applies.
 		view := t.At(from)
 		end := to
 		if next := t.NextChange(from); !next.IsZero() && next.Before(to) {
-			end = next.Add(calendar.Tick) // a record takes effect one tick after its instant
+			end = next.Add(calendar.Tick) // a change takes effect one tick after the time at which it is recorded
 		}
 
-		// Nobody comes or goes between two boundaries, so it is enough to look at the first.
+		// Availability is constant between two boundaries, so test only the start of each interval.
 		officers := people(view)
 		bounds := view.leaveBoundaries(officers, from, end)
 		for i, at := range bounds[:len(bounds)-1] {
@@ -460,7 +497,8 @@ func (t *Timeline) periodsWithout(
 	return calendar.MergePauses(periods)
 }
 
-// IsCovered reports whether an officer, or a substitute for them, is present at a given time.
+// IsCovered reports whether somebody can do an officer's work at the given time. Either the officer is not on leave, or
+// the officer has a substitute who is not on leave.
 func (v *View) IsCovered(officer string, at time.Time) bool {
 	return v.AwayUntil(officer, at).IsZero() || slices.ContainsFunc(v.leave, func(r row[Leave]) bool {
 		l := &r.value
@@ -468,11 +506,11 @@ func (v *View) IsCovered(officer string, at time.Time) bool {
 	})
 }
 
-// leaveBoundaries returns, sorted, from, to and the instants between them at which a
-// leave of the people or of their substitutes begins or ends.
+// leaveBoundaries splits the interval [from, to) at every time when one of the given officers, or one of their
+// substitutes, begins or ends a leave. It returns the sorted split points, including both ends of the interval.
 func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time {
-	// Substitutes count because their own leave can end an officer's cover. A leave without a substitute adds "",
-	// which matches nobody.
+	// Include substitutes, because a substitute's own leave can leave an officer without cover. A leave without a
+	// substitute adds "", which matches nobody.
 	withSubstitutes := slices.Clone(people)
 	for i := range v.leave {
 		if leave := &v.leave[i].value; slices.Contains(people, leave.Officer) {
@@ -495,7 +533,7 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 		}
 		add(leave.From, 0)
 		add(leave.To+1, 0)
-		// A leave with Hours begins and ends anew on each of its days.
+		// A leave with Hours begins and ends again on each of its days.
 		for _, hours := range leave.Hours {
 			for day := leave.From; day <= leave.To; day++ {
 				add(day, hours.From)
@@ -508,9 +546,12 @@ func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time 
 	return slices.CompactFunc(bounds, time.Time.Equal)
 }
 
-// File returns the view as the file of a district, whose officers have the names of people. It says
-// nothing of the title and the calendar. The caller may change it, except for the elements of a leave's Hours, which
-// it shares with the view.
+// File converts the view back to a district file, for example to export or edit the configuration. The district
+// parameter is the district's id, and people supplies the officers' personal details. The title and calendar stay
+// empty, because a view does not hold them.
+//
+// The caller may modify the result, except for the parts that it shares with the view: the values that Wards and
+// Membership point to, and each leave's Hours.
 func (v *View) File(district string, people map[string]Person) *File {
 	file := &File{
 		District:    district,
@@ -525,8 +566,8 @@ func (v *View) File(district string, people map[string]Person) *File {
 		Leave:       v.Leave(),
 	}
 
-	// The units are taken as recorded, so that the file does not spell out the divisions that they only inherit.
-	// The lists are cloned, because the caller may change the file and the view is immutable.
+	// Use v.units and not v.resolved, so that inherited divisions are not written into the file. Clone the lists,
+	// because the caller may modify the file and the view is immutable.
 	for _, r := range v.units {
 		unit := r.value
 		unit.Officers = slices.Clone(unit.Officers)
@@ -537,7 +578,7 @@ func (v *View) File(district string, people map[string]Person) *File {
 		file.Units = append(file.Units, unit)
 	}
 
-	bindings := map[string][]Binding{} // by procedure; the district's own are under ""
+	bindings := map[string][]Binding{} // keyed by procedure; the district's general bindings are under ""
 	for _, r := range v.bindings {
 		bindings[r.owner] = append(bindings[r.owner], Binding{r.name, slices.Clone(r.value)})
 	}

@@ -2,9 +2,15 @@ package procedure
 
 import "slices"
 
-// This file checks what an applicant can give to a case (C70), and gets from it (C71).
+// This file checks the values that an applicant can enter into a case (C70), and the documents that the applicant
+// receives (C71).
 
-// checkApplicant runs those checks on the opening and on the moves of every state.
+// checkApplicant checks the parts of a procedure that involve the applicant:
+//
+//   - The applicant must not be able to change a time limit, unless the author allows it (error C70).
+//   - The applicant must not be asked for a field that applicants may not fill in (error C70).
+//   - When the case begins to wait for the applicant, they should receive the documents that the office has just added,
+//     such as a fee notice (warning C71).
 func (c *compiler) checkApplicant() {
 	c.checkApplicantsInput(c.m.Open)
 	for _, state := range c.m.States {
@@ -19,7 +25,9 @@ func (c *compiler) checkApplicant() {
 	}
 }
 
-// checkApplicantsInput checks the fields of a move that an applicant can make (C70).
+// checkApplicantsInput validates the inputs of a transition and of its branches, if an applicant can make the
+// transition. The applicant must be allowed to fill in every required field, and must not be able to change a time
+// limit by accident (error C70).
 func (c *compiler) checkApplicantsInput(transition *Transition) {
 	if !slices.Contains(transition.By, ByApplicant) {
 		return
@@ -31,12 +39,19 @@ func (c *compiler) checkApplicantsInput(transition *Transition) {
 	}
 }
 
-// checkApplicantsNeeds checks the needs of an applicant's move, or of its branch at path. A field must not move a time
-// limit unless its author has said that it is the applicant's, and must not be required if they cannot give it.
+// checkApplicantsNeeds validates the inputs of a transition that an applicant can make. It reports error C70 in two
+// situations:
+//
+//   - The applicant could change a time limit by filling in a field. The author must either prevent that, or allow it
+//     by marking the field "by: applicant".
+//   - A field is required, but applicants are not allowed to fill it in.
+//
+// The last argument lists the inputs to check, which belong to the transition or to one of its branches.
 func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, needs []Need) {
 	for _, need := range needs {
 		field := c.m.Field(need.Name)
-		if field == nil || field.By == ByParent { // checkNeedsAndIssues reports a parent's field that is required
+		// Skip a field that only a parent case can set. If such a field is required, checkNeedsAndIssues reports it.
+		if field == nil || field.By == ByParent {
 			continue
 		}
 
@@ -51,16 +66,20 @@ func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, nee
 	}
 }
 
-// movesLimit reports whether a time limit reads a field, here or in a descendant that is given its value.
+// movesLimit reports whether a field's value can affect a time limit, such as a shorter limit for urgent cases. It also
+// follows the value into any child cases that receive it.
 func (c *compiler) movesLimit(field *Field) bool {
-	if field.Personal { // no limit can read it
+	if field.Personal { // time limits cannot read personal data
 		return false
 	}
 	return c.m.limitReads(field.Name) || c.inDescendant(field.Name, (*Child).passedAs, (*Machine).limitReads)
 }
 
-// checkReturnedLimit checks that a field which a time limit reads gets no value that an applicant has given to a
-// descendant, unless an author has said that it is the applicant's (C70).
+// checkReturnedLimit keeps an applicant from changing a time limit indirectly, through a child case.
+//
+// An applicant may enter a value in a child case, which later copies the value to a field of its parent. If one of the
+// parent's time limits depends on that field, this is error C70. The author can allow it by marking the field "by:
+// applicant".
 func (c *compiler) checkReturnedLimit(field *Field) {
 	if field.By == ByApplicant || !c.m.limitReads(field.Name) {
 		return
@@ -70,13 +89,18 @@ func (c *compiler) checkReturnedLimit(field *Field) {
 	}
 }
 
-// inDescendant reports whether test holds for a field of a descendant that is linked to a field of this procedure.
-// link returns the names that a field of the parent has in a child. A field with by: applicant is not followed, because
-// its author has accepted what an applicant does with it.
+// inDescendant follows a field into the procedure's child cases, their children and so on. It reports whether the test
+// function returns true for any field that it reaches.
+//
+// Parents and children copy values to each other. The link function chooses the direction to follow: given a parent's
+// field, it returns the corresponding fields of the child.
+//
+// The search looks for unintended influence by applicants. It therefore stops at a field marked "by: applicant", where
+// that influence is intended.
 func (c *compiler) inDescendant(
 	field string, link func(*Child, string) []string, test func(*Machine, string) bool,
 ) bool {
-	seen := map[[2]string]bool{} // a faulty procedure may be its own descendant
+	seen := map[[2]string]bool{} // guards against cycles, which an invalid procedure can have
 
 	var search func(parent *Machine, field string) bool
 	search = func(parent *Machine, field string) bool {
@@ -88,8 +112,8 @@ func (c *compiler) inDescendant(
 				}
 				seen[key] = true
 
-				// part is nil if the child's procedure is unknown or has no opening. It has no such field if the link
-				// names a document, or something that the child does not declare.
+				// The part variable is the child's compiled procedure. It is nil if that procedure is unknown or has no
+				// opening transition. part.Field returns nil if name is a document, or is not declared in the child.
 				part := c.buildOther(child.Procedure)
 				isFollowed := part != nil && part.Field(name) != nil && part.Field(name).By != ByApplicant
 				if isFollowed && (test(part, name) || search(part, name)) {
@@ -102,7 +126,8 @@ func (c *compiler) inDescendant(
 	return search(c.m, field)
 }
 
-// buildOther builds another procedure without checking it. It returns nil if there is none, which C34 reports.
+// buildOther compiles another procedure by name, so that a check can look inside a child case. Any errors in that
+// procedure are ignored. The result is nil if the procedure is unknown, or has no transition that opens a case.
 func (c *compiler) buildOther(name string) *Machine {
 	def := c.children(name)
 	if def == nil || def.Open == nil {
@@ -114,7 +139,8 @@ func (c *compiler) buildOther(name string) *Machine {
 	return other.m
 }
 
-// writtenChildren returns the children of all states that have a procedure of their own, and are no requests.
+// writtenChildren returns the child cases, from all states, that run a procedure with its own file. It omits requests
+// to other offices, whose procedures the compiler generates.
 func (m *Machine) writtenChildren() (children []Child) {
 	for _, state := range m.States {
 		children = append(children, state.Opens...)
@@ -122,7 +148,8 @@ func (m *Machine) writtenChildren() (children []Child) {
 	return slices.DeleteFunc(children, func(child Child) bool { return child.IsRequest() })
 }
 
-// passedAs returns the fields of the child that get the value of a field of its parent.
+// passedAs returns the names of the child's fields that receive the value of the given parent field when the child case
+// opens.
 func (c *Child) passedAs(field string) (names []string) {
 	for _, pair := range c.With {
 		if pair.From == field {
@@ -132,7 +159,8 @@ func (c *Child) passedAs(field string) (names []string) {
 	return names
 }
 
-// returnedFrom returns the fields of the child whose value goes to a field of its parent.
+// returnedFrom returns the names of the child's fields that are copied to the given parent field when the child case
+// ends.
 func (c *Child) returnedFrom(field string) (names []string) {
 	for _, pair := range c.Returns {
 		if pair.To == field {
@@ -142,8 +170,11 @@ func (c *Child) returnedFrom(field string) (names []string) {
 	return names
 }
 
-// asksApplicantFor reports whether an applicant can fill a declared field in some state. The opening does not count,
-// because that of a child is made by its parent.
+// asksApplicantFor reports whether an applicant can enter a value for the named field while a case is open. The field
+// must be declared.
+//
+// It is called for the procedures of child cases. It ignores the transition that opens a case, because a child is
+// opened by its parent and not by the applicant.
 func (m *Machine) asksApplicantFor(field string) bool {
 	asks := func(transition *Transition) bool {
 		return slices.Contains(transition.By, ByApplicant) && transition.accepts(field)
@@ -152,9 +183,12 @@ func (m *Machine) asksApplicantFor(field string) bool {
 		slices.ContainsFunc(m.States, func(state *State) bool { return slices.ContainsFunc(state.Transitions, asks) })
 }
 
-// limitReads reports whether a field chooses or ends a time limit of the procedure: that of a declared timer, a state,
-// a step at another office, a request, an automatic move or a suspension. Reading the classes of [Place] does not
-// count.
+// limitReads reports whether any time limit in the procedure reads the given field, either in a condition or as its end
+// date. It covers the limits of timers, states, steps at other offices, child cases, automatic transitions and
+// suspensions.
+//
+// Indirect effects do not count. For example, the field [Place] decides which district classes, such as "remote", apply
+// to a case.
 func (m *Machine) limitReads(field string) bool {
 	if slices.ContainsFunc(m.Timers, func(timer *Timer) bool { return timer.Within.reads(field) }) {
 		return true
@@ -168,18 +202,19 @@ func (m *Machine) limitReads(field string) bool {
 	})
 }
 
-// checkIssuedBeforeWait warns about a document that the office brings with a move, and then keeps from the applicant
-// who has to act next (C71).
+// checkIssuedBeforeWait reports warning C71 if the office adds a document to the case and then waits for the applicant
+// to act, without issuing the document to the applicant. For example, the applicant might be asked to pay without
+// seeing the fee notice. The from parameter is the state that the transition leaves.
 func (c *compiler) checkIssuedBeforeWait(from *State, transition *Transition) {
-	// The applicant already has the documents of a move that they can make, and of one by which the desk records what
-	// they bring while the case waits for them.
+	// Skip documents that come from the applicant. Either the applicant can make this transition, or the case was
+	// waiting for the applicant and the office is recording what they brought.
 	if from.WaitsFor == WaitsForApplicant || slices.Contains(transition.By, ByApplicant) {
 		return
 	}
 
 	for _, branch := range transition.Branches {
-		// to is nil if the branch stays or refuses, or names an unknown state. A state that only hands the answer over
-		// asks nothing for which the applicant would need the document.
+		// The target is nil if the branch keeps the state, refuses the command or names an unknown state. Also skip a
+		// state in which the applicant only collects the answer, because that needs no document.
 		to := c.m.State(branch.To)
 		if to == nil || !c.m.asksApplicant(to) {
 			continue
@@ -187,7 +222,7 @@ func (c *compiler) checkIssuedBeforeWait(from *State, transition *Transition) {
 
 		issued := slices.Concat(transition.Issues, branch.Issues)
 		for _, need := range slices.Concat(transition.Needs, branch.Needs) {
-			// A need may also be a field. A document that the opening takes belongs to the application.
+			// Skip fields, and documents that are part of the original application.
 			isOfOffice := c.m.Document(need.Name) != nil && !c.m.Open.accepts(need.Name)
 			if isOfOffice && !issuesDocument(issued, need.Name) {
 				c.warn("C71", transition.path, need.Name)
@@ -196,8 +231,14 @@ func (c *compiler) checkIssuedBeforeWait(from *State, transition *Transition) {
 	}
 }
 
-// asksApplicant reports whether a state waits for the applicant to do more than collect the answer: to pay, to make a
-// move of the state's own, or to do something after which the case goes on.
+// asksApplicant reports whether a state waits for the applicant to do something, such as pay or supply documents. It
+// returns false if the applicant only has to collect the result.
+//
+// A state that waits for the applicant qualifies if any of these holds:
+//
+//   - It waits for a payment.
+//   - It has a transition for the applicant, other than one that all states share, such as withdrawal.
+//   - The case can continue from it to a state that is not final.
 func (m *Machine) asksApplicant(state *State) bool {
 	if state.WaitsFor != WaitsForApplicant {
 		return false
@@ -209,8 +250,11 @@ func (m *Machine) asksApplicant(state *State) bool {
 	})
 }
 
-// issuesDocument reports whether the applicant gets a document of a move with these issues. A result and a refusal
-// come with every document of their move.
+// issuesDocument reports whether a transition sends the named document to the applicant. The first argument is the
+// transition's "issues" list, which says what the applicant receives.
+//
+// The document is sent if the list names it. It is also sent if the list includes a result or a refusal, because those
+// come with all of the transition's documents.
 func issuesDocument(issues []IssuedDocument, document string) bool {
 	return slices.ContainsFunc(issues, func(issued IssuedDocument) bool {
 		name, _ := issued.Document()

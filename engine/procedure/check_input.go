@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file checks the keys of fields and documents that say what a form accepts (C04).
+// This file validates the keys that restrict what a form accepts for a field or document. Violations are error C04.
 
-// The expected values that those faults quote, in the form that the arguments of a fault have.
+// Descriptions of valid values, which complete the message of error C04 after the word "expected".
 var (
 	wantBounded    = i18n.T("a field of type string, integer, money or decimal").String()
 	wantLength     = i18n.T("a number of characters from 1 to 4000").String()
@@ -24,10 +24,12 @@ var (
 	wantFileSize   = i18n.T("a size from 1 KB to 200 MB").String()
 )
 
-// wholeBound matches a bound of an Integer or of Money. JavaScript holds a number of 15 digits exactly.
+// wholeBound matches a valid "min" or "max" of an Integer or Money field. It allows at most 15 digits, which JavaScript
+// can represent exactly.
 var wholeBound = regexp.MustCompile(`^(?:0|-?[1-9]\d{0,14})$`)
 
-// checkFieldInput checks the keys by, min, max and pattern of a field whose type is valid.
+// checkFieldInput validates the keys that restrict the input of a field: who may fill it ("by"), its bounds ("min" and
+// "max") and its "pattern". The field's type must already have been validated.
 func (c *compiler) checkFieldInput(path string, field *Field) {
 	if field.By != "" {
 		checkOneOf(c, path+".by", field.By, fillers)
@@ -47,15 +49,18 @@ func (c *compiler) checkFieldInput(path string, field *Field) {
 	}
 }
 
-// checkBound checks the min or the max of a field, if it has one.
+// checkBound validates bound, the text of a field's "min" or "max" key, and records error C04 if it does not suit
+// fieldType. For a number the bound limits the value, and for a string it limits the length. Other types cannot have
+// bounds. An empty bound means that the key is absent.
 func (c *compiler) checkBound(path, bound string, fieldType Type) {
 	if bound == "" {
 		return
 	}
 
 	switch fieldType {
-	case String: // the bound of a text is its length
-		// Atoi gives 0 for what is no number. It accepts spellings such as +5 and 05, which wholeBound refuses.
+	case String:
+		// Ignore the error, because Atoi returns 0 for a non-number. Also match wholeBound, because Atoi accepts
+		// spellings such as +5 and 05.
 		length, _ := strconv.Atoi(bound)
 		if !wholeBound.MatchString(bound) || length < 1 || length > MaxLength {
 			c.addError("C04", path, bound, wantLength)
@@ -73,7 +78,8 @@ func (c *compiler) checkBound(path, bound string, fieldType Type) {
 	}
 }
 
-// checkPattern checks the pattern of the field at path, and that help explains it.
+// checkPattern validates the regular expression that a field's values must match. The field must be a string, and must
+// have a help text that explains the pattern in words.
 func (c *compiler) checkPattern(path string, field *Field) {
 	if field.Type != String {
 		c.addError("C04", path+".pattern", "pattern", wantTextField)
@@ -92,13 +98,14 @@ func (c *compiler) checkPattern(path string, field *Field) {
 	}
 }
 
-// checkFiles checks the keys accept and max_size of a document.
+// checkFiles validates a document's restrictions on uploads: the allowed file types ("accept") and the maximum file
+// size ("max_size").
 func (c *compiler) checkFiles(path string, doc *Document) {
 	c.checkSet(path+".accept", toStrings(doc.Accept), func(at, name string) {
 		checkOneOf(c, at, FileType(name), FileTypes)
 	})
 
-	// A definition that was built in Go may have any number of bytes, but a file can only write whole KB.
+	// A Definition built in Go can have any size in bytes, but a procedure file can express only whole kilobytes.
 	size := doc.MaxSize
 	if size < 0 || size > largestFileSize || size%KB != 0 {
 		c.addError("C04", path+".max_size", size.String(), wantFileSize)

@@ -6,11 +6,14 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// checkTransitions runs checkTransition on each move as the file has it, and checkOpening on the opening. It also checks the uses
-// of except, and that no state has its own move for an event that everywhere gives it (C12).
+// checkTransitions validates every transition as it is written in the file. That covers the transition that opens a
+// case, each state's own transitions, and the transitions under "everywhere", which all open states share.
+//
+// A state must not declare an event that it already gets from "everywhere" (error C12). The shared transition can
+// exclude the state with its "except" key.
 func (c *compiler) checkTransitions() {
 	def := c.def
-	if def.Open != nil { // checkHeader reports a missing opening
+	if def.Open != nil { // checkHeader reports a missing opening transition
 		c.checkTransition("open", def.Open)
 		c.checkOpening(def.Open)
 	}
@@ -27,7 +30,7 @@ func (c *compiler) checkTransitions() {
 			transition := &state.Transitions[i]
 			path := "states." + state.Name + ".transitions." + transition.Event
 			c.checkTransition(path, transition)
-			if len(transition.Except) > 0 { // the key exists only in everywhere
+			if len(transition.Except) > 0 { // "except" is valid only under "everywhere"
 				c.addError("C01", path+".except", "except")
 			}
 
@@ -41,9 +44,11 @@ func (c *compiler) checkTransitions() {
 	}
 }
 
-// checkTransition runs the checks of a move that do not depend on its state.
+// checkTransition validates the keys of one transition, such as its target, its inputs and who may make it. The path
+// parameter locates the transition in the file. Checks that depend on the transition's state are in
+// checkTransitionInState.
 func (c *compiler) checkTransition(path string, transition *TransitionDef) {
-	// A stay names no destination, and a move with choose names them in its branches.
+	// To is empty if the transition keeps the state, or if its branches name the targets.
 	if transition.To != "" {
 		c.checkStateName(path+".to", transition.To)
 	}
@@ -55,7 +60,7 @@ func (c *compiler) checkTransition(path string, transition *TransitionDef) {
 	})
 	c.checkSet(path+".not_by", transition.NotBy, c.checkEventName)
 	c.checkNeedsAndIssues(path, transition.Needs, transition.Issues)
-	// Zero stands for an absent at_most, which sets no bound.
+	// Zero is valid: it means that "at_most" is absent and there is no maximum.
 	if transition.AtMost < 0 {
 		c.addError("C04", path+".at_most", "at_most", wantCount)
 	}
@@ -66,8 +71,11 @@ func (c *compiler) checkTransition(path string, transition *TransitionDef) {
 	c.checkSuspension(path, transition)
 }
 
-// checkExtendsKey checks that each extension names a timer, only once, and adds an amount of time. Whether it suits
-// the limit that it extends can depend on the state, so checkExtensions checks that, and also reports an until.
+// checkExtendsKey validates a transition's "extends" key, which lets the transition add time to timers. Each item must
+// name a declared timer or the state's own time limit, and give an amount such as "2 working days". No name may appear
+// twice.
+//
+// The rules that depend on the transition's state are in checkExtensions.
 func (c *compiler) checkExtendsKey(path string, extensions []Extension) {
 	for i, extension := range extensions {
 		at := path + ".extends." + extension.Timer
@@ -85,8 +93,9 @@ func (c *compiler) checkExtendsKey(path string, extensions []Extension) {
 	}
 }
 
-// checkSuspension checks that a suspension has either a limit or a reason (C04), and that its move is not
-// automatic and stays in its state (C27).
+// checkSuspension validates the "suspends" key of a transition that puts a case on hold. The key must either give a
+// maximum duration or say in words what the case waits for, but not both (error C04). The transition must not be
+// automatic or change the case's state (error C27).
 func (c *compiler) checkSuspension(path string, transition *TransitionDef) {
 	suspension := transition.Suspends
 	if suspension == nil {
@@ -107,7 +116,8 @@ func (c *compiler) checkSuspension(path string, transition *TransitionDef) {
 	}
 }
 
-// checkNeedsAndIssues checks the names that a move or a branch needs and issues.
+// checkNeedsAndIssues validates the inputs (needs) of a transition or branch, and the documents that it gives to the
+// applicant (issues). Each name must be declared or built in, and must appear only once in its list.
 func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []IssuedDocument) {
 	needed := mapSlice(needs, func(n Need) string { return n.Name })
 	c.checkSet(path+".needs", needed, func(at, name string) {
@@ -116,7 +126,8 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 		}
 	})
 
-	// If a move required a field that only a parent case sets, nobody else could make the move.
+	// A field that only a parent case can set must be optional, because otherwise nobody else could make the
+	// transition.
 	for i, need := range needs {
 		field := c.def.field(need.Name)
 		if field != nil && field.By == ByParent && !need.Optional {
@@ -124,7 +135,7 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 		}
 	}
 
-	// A move issues a slip, such as a receipt, or the file that the case has for a declared document.
+	// Each item is either a declared document or a built-in form, such as a receipt.
 	c.checkSet(path+".issues", toStrings(issues), func(at, name string) {
 		if document, _ := IssuedDocument(name).Document(); !hasDocument(c.def.Documents, document) {
 			checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
@@ -132,7 +143,9 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 	})
 }
 
-// checkChoose checks the branches of a move (C13). The last branch is the default, so it alone has no guard.
+// checkChoose validates a transition's "choose" key, a list of branches of which the first with a true condition is
+// taken. There must be at least two branches. The last is the default and must have no condition, and every other
+// branch must have one. Violations of these rules are error C13.
 func (c *compiler) checkChoose(path string, transition *TransitionDef) {
 	count := len(transition.Choose)
 	if count == 0 {
@@ -159,7 +172,7 @@ func (c *compiler) checkChoose(path string, transition *TransitionDef) {
 		c.checkNeedsAndIssues(at, branch.Needs, branch.Issues)
 	}
 
-	// These faults share a path and a code, so only the most basic one is reported.
+	// These errors have the same path and code, so report only the most basic one.
 	switch {
 	case transition.To != "":
 		c.addError("C13 to", path+".choose")
@@ -169,15 +182,17 @@ func (c *compiler) checkChoose(path string, transition *TransitionDef) {
 		c.addError("C13", path+".choose")
 	}
 
-	// A return must lead to another state. buildBranches passes sends_back on only to branches with a destination, so
-	// checkTransitionInState would miss a move that has none.
+	// A transition marked "sends_back" must lead to another state. checkTransitionInState checks that rule for each
+	// branch, but would miss a transition in which no branch has a target. That is because buildBranches copies the
+	// flag only to branches with a target.
 	if transition.SendsBack && len(transition.destinations()) == 0 {
 		c.addError("C29 stays", path)
 	}
 }
 
-// checkTrigger checks after, and that an automatic move has no keys that only apply to a
-// person (C14).
+// checkTrigger validates the "after" key, which makes a transition happen automatically. Such a transition must not
+// have keys that only make sense for a person, such as who may make it ("by") or what they must enter ("needs"). That
+// is error C14.
 func (c *compiler) checkTrigger(path string, transition *TransitionDef) {
 	trigger := transition.After
 	if trigger == nil {
@@ -198,10 +213,11 @@ func (c *compiler) checkTrigger(path string, transition *TransitionDef) {
 	}
 }
 
-// checkOpening checks that the opening leads to a state, and has no key that refers to an existing case (C14).
-// Neither the holder nor the program of a task can make it, since the case has none yet.
+// checkOpening validates the transition that opens a new case. It must say who may open the case, and must lead to a
+// state. It cannot be made by the case's assignee or by a task's program, because a new case has neither. It also must
+// not have keys that presuppose an existing case, such as "sends_back" (error C14).
 func (c *compiler) checkOpening(open *TransitionDef) {
-	if len(open.By) == 0 { // other moves default to the holder
+	if len(open.By) == 0 { // "by" is required here, whereas other transitions default to the assignee
 		c.addError("C04", "open.by", "by", wantOpener)
 	}
 	for _, by := range []string{ByAssignee, ByProgram} {
@@ -225,8 +241,11 @@ func (c *compiler) checkOpening(open *TransitionDef) {
 	}
 }
 
-// checkTransitionInState runs the checks of a move that depend on its state. Their results can
-// differ between the copies of a move of everywhere.
+// checkTransitionInState runs the checks of a transition that depend on its state. For example, a transition that fires
+// when the state's time limit expires needs a state that has a limit. The def parameter is the same state as written in
+// the file.
+//
+// A transition that several states share is checked once for each state, and may be valid in only some of them.
 func (c *compiler) checkTransitionInState(def *StateDef, state *State, transition *Transition) {
 	for i := range transition.Branches {
 		branch := &transition.Branches[i]
@@ -245,11 +264,14 @@ func (c *compiler) checkTransitionInState(def *StateDef, state *State, transitio
 	c.checkGrounds(transition)
 }
 
-// checkGrounds checks that a move needs what the law requires on the slips it issues (C33). A
-// refusal, a supplement request and an apology need grounds. A supplement request also needs
-// the list of missing documents, and an apology exactly one new date.
+// checkGrounds checks that a transition collects the details that the law requires on the forms that it issues to the
+// applicant. It reports error C33 if one of these inputs is absent or optional:
+//
+//   - A refusal, a request for missing documents and an apology for a delay all need grounds: a reason or a document.
+//   - A request for missing documents also needs the list of those documents.
+//   - An apology also needs exactly one new due date.
 func (c *compiler) checkGrounds(transition *Transition) {
-	// The engine makes a move for the parent case, even if a person may make the same move too.
+	// A transition with "by: parent" can be made by the engine, even if a person may make it too.
 	isMadeByEngine := transition.Automatic() || slices.Contains(transition.By, ByParent)
 
 	for i := range transition.Branches {
@@ -259,8 +281,8 @@ func (c *compiler) checkGrounds(transition *Transition) {
 		}
 		issues := slices.Concat(transition.Issues, branch.Issues)
 
-		// An attachment is the file that the case has for a declared document. If the engine had to issue one, nobody
-		// could be told that the file is missing.
+		// An attachment is the file uploaded for a declared document. The engine must not issue one, because no person
+		// would be there to see the error if the file is missing.
 		attachment := slices.IndexFunc(issues, IssuedDocument.IsAttachment)
 		if attachment >= 0 && isMadeByEngine {
 			c.addError("C04", branch.path, string(issues[attachment]), wantPerson)
@@ -281,14 +303,17 @@ func (c *compiler) checkGrounds(transition *Transition) {
 	}
 }
 
-// slipContent is what every command for a branch must carry, and so can be printed on the slips that it issues.
+// slipContent says which details are sure to be available for printing on a slip. A slip is a form that a transition
+// issues to the applicant, such as a refusal. The details come from the transition's required inputs.
 type slipContent struct {
 	hasGrounds          bool // a reason or a document
 	hasMissingDocuments bool
 	hasOneDate          bool
 }
 
-// slipContentOf returns what the needs of a branch guarantee.
+// slipContentOf works out which details a transition can print on a slip (a form for the applicant), given the
+// transition's inputs. It looks for grounds, a list of missing documents and a single date. Optional inputs do not
+// count, because they may be left empty.
 func (c *compiler) slipContentOf(needs []Need) slipContent {
 	var content slipContent
 	requiredDates := 0
@@ -302,7 +327,7 @@ func (c *compiler) slipContentOf(needs []Need) slipContent {
 			hasOptionalDate = true
 		case isDate:
 			requiredDates++
-		case need.Optional: // guarantees nothing
+		case need.Optional:
 		case need.Name == NeedLacks:
 			content.hasMissingDocuments = true
 		case need.Name == NeedReason, hasDocument(c.def.Documents, need.Name):
@@ -310,13 +335,14 @@ func (c *compiler) slipContentOf(needs []Need) slipContent {
 		}
 	}
 
-	// An optional date would make the promise ambiguous.
+	// An additional, optional date would make it ambiguous which date is promised.
 	content.hasOneDate = requiredDates == 1 && !hasOptionalDate
 	return content
 }
 
-// checkParentTransitions checks that the move made when the parent case ends is unique and cannot be
-// refused (C32).
+// checkParentTransitions validates a state's transitions that are marked "by: parent". The engine makes such a
+// transition in a child case when the parent case ends, so it must never fail. A state may have at most one. It must
+// lead directly to a final state, with no inputs or conditions. Violations are error C32.
 func (c *compiler) checkParentTransitions(state *State) {
 	parentTransitions := 0
 	for _, transition := range state.Transitions {

@@ -1,15 +1,17 @@
 package procedure
 
-// CompileUnchecked builds the states, moves and requests of a definition that has compiled before, in a fraction of the time
-// that [Compile] takes. It checks nothing, and the result has no guards, hashes or advisory request, so it can describe
-// a procedure but cannot run a case.
+// CompileUnchecked is a fast alternative to [Compile] for code that only describes a procedure, for example in a list.
+// It reports no errors, so the definition must be known to be valid.
+//
+// The result has the states and transitions, and the child procedures for any work that the definition sends to other
+// offices. It cannot run a case, because it lacks parts such as the compiled conditions and the hashes.
 func CompileUnchecked(d *Definition) *Machine {
 	c := &compiler{def: d}
 	c.build()
 
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {
-			// A written child has its own file, and several states may ask for the same opinion.
+			// Skip a child that has its own procedure file, and a request that an earlier state has already added.
 			if !child.IsRequest() || c.m.Request(child.Name) != nil {
 				continue
 			}

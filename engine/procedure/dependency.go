@@ -7,39 +7,47 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// DependencyCycle is a document that a procedure needs from other procedures, all of which directly
-// or indirectly need this one's result first. An applicant who has none of their results can never
-// get one: the procedures are deadlocked.
+// DependencyCycle describes a deadlock between procedures that require each other's results. For example, procedure A
+// requires a document that only B issues, and B requires a document that only A issues. An applicant who has neither
+// document can never get either.
+//
+// Document is the name of the document that cannot be obtained.
 type DependencyCycle struct {
 	Document string
-	Title    i18n.Text // of the document
-	// Path is the shortest cycle, with the document that each procedure needs:
+	Title    i18n.Text // the title of Document
+	// Path shows the shortest cycle. Each procedure is followed by the document that it requires from the next, as in
 	// "alley (land_plan) → land-use (alley_plan) → alley".
 	Path string
 	// TitledPath is Path with titles instead of names.
 	TitledPath i18n.Text
 }
 
-// Text describes the cycle and its remedy, using titles rather than names.
+// Text returns a warning for users that describes the cycle and how to break it. It refers to procedures and documents
+// by their display titles.
 func (c DependencyCycle) Text() i18n.Text {
 	return i18n.Compose(func(in func(i18n.Text) string) string {
 		return in(Diagnostic{Code: "C42", Args: []string{in(c.TitledPath)}}.Text())
 	})
 }
 
-// DependencyCycles returns the documents of m that are unobtainable because of a cycle. There
-// is no cycle if some path to the result avoids them, or if another procedure can supply them.
-// lookup finds procedures by name; an unknown one is assumed to supply its result.
+// DependencyCycles finds deadlocks between m and other procedures. For example, m requires a document that only
+// procedure B issues, and B requires the result of m. An applicant can then complete neither. The result has one
+// element for each of m's documents that is affected.
 //
-// The search runs in rounds, each assuming that the cycles found so far are fixed. The result
-// is sorted by round, then by document.
+// A document is not reported if a case can succeed without it, or if a procedure outside the cycle also issues it.
+//
+// The lookup function finds a procedure by name. If lookup returns nil, that procedure's result is assumed to be
+// obtainable.
+//
+// One cycle can hide another, so the search repeats as if the cycles found so far were fixed. The result is ordered by
+// round of the search, and then by document.
 func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []DependencyCycle {
-	// A procedure that needs no other's result is in no cycle, so nothing has to be looked up.
+	// Skip the lookups if none of m's documents comes from a procedure, because m is then in no cycle.
 	if !slices.ContainsFunc(m.Documents, func(d Document) bool { return len(d.ResultOf) > 0 }) {
 		return nil
 	}
 
-	// m can be in a cycle only if one of the procedures that it depends on needs its result.
+	// m can be in a cycle only if one of the procedures that it depends on requires m's result.
 	all := collectSuppliers(m, lookup)
 	self := all[0]
 	if !slices.ContainsFunc(all, func(s *supplier) bool { return s.needsResultOf(self) }) {
@@ -57,7 +65,7 @@ func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []Dependen
 			return found
 		}
 
-		// A deadlock among other procedures is not a cycle of m, even if m waits behind it.
+		// Report a deadlock only if m is part of it. m may merely depend on a deadlock among other procedures.
 		if slices.Contains(deadlocked, self) {
 			for _, doc := range self.blockers {
 				path, titledPath := self.shortestCycle(doc)
@@ -70,8 +78,8 @@ func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []Dependen
 			}
 		}
 
-		// Assume that these deadlocks are fixed, to find the ones behind them. Every round
-		// removes a document, so the loop ends.
+		// Treat these deadlocks as fixed, so that the next round finds any that they hide. Every round removes a
+		// document, so the loop ends.
 		for _, s := range deadlocked {
 			for _, doc := range s.blockers {
 				delete(s.sources, doc)
@@ -80,28 +88,32 @@ func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []Dependen
 	}
 }
 
-// supplier is a procedure in the graph of dependencies.
+// supplier is a node in the graph that [Machine.DependencyCycles] searches. It represents one procedure, whose result
+// other procedures may require as a document.
 type supplier struct {
 	machine *Machine
 	graph   *graph
-	index   int // in suppliers
-	// sources maps each document that only other procedures produce to those procedures.
+	index   int // position in the suppliers slice
+	// sources maps the name of a document to the procedures that issue the document. It omits documents that an
+	// applicant is assumed to be able to get elsewhere.
 	sources map[string][]*supplier
-	// blockers are the documents that keep a case from its result, sorted.
+	// blockers lists, sorted, the unobtainable documents that prevent a case from reaching its result.
 	blockers     []string
-	obtainable   bool   // an applicant who starts with nothing can get the result
-	dependencies []bool // cache of dependenciesOf
+	obtainable   bool   // whether an applicant who starts with no documents can get the result
+	dependencies []bool // cached result of dependenciesOf
 }
 
 type suppliers []*supplier
 
-// collectSuppliers returns m, followed by the procedures known to lookup whose results it may depend on, directly or
-// indirectly.
+// collectSuppliers builds the dependency graph for [Machine.DependencyCycles]. The first element represents m. The
+// others are the procedures that issue m's documents, then the procedures that issue their documents, and so on.
+// Procedures that lookup cannot find are left out.
 func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 	all := suppliers{{machine: m}}
 	byName := map[string]*supplier{m.Name: all[0]}
 
-	// supplierOf adds a procedure to all when it is first named. It returns nil for an unknown one.
+	// supplierOf returns the node for the named procedure, and adds the node to all on first use. It returns nil if
+	// lookup cannot find the procedure.
 	supplierOf := func(name string) *supplier {
 		if s, seen := byName[name]; seen {
 			return s
@@ -124,8 +136,8 @@ func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 				s.sources[doc.Name] = append(s.sources[doc.Name], supplierOf(name))
 			}
 
-			// Any one supplier will do, and an unknown one is assumed to supply its result. So this document blocks
-			// nobody.
+			// A nil source is a procedure that lookup cannot find. Assume that the applicant can get the document
+			// there, so that it blocks nothing.
 			if slices.Contains(s.sources[doc.Name], nil) {
 				delete(s.sources, doc.Name)
 			}
@@ -134,16 +146,17 @@ func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 	return all
 }
 
-// needsResultOf reports whether other supplies one of the documents of s.
+// needsResultOf reports whether one of the documents of procedure s is the result of the procedure other.
 func (s *supplier) needsResultOf(other *supplier) bool {
 	comesFromOther := func(doc Document) bool { return slices.Contains(s.sources[doc.Name], other) }
 	return slices.ContainsFunc(s.machine.Documents, comesFromOther)
 }
 
-// markObtainable computes obtainable and blockers. It marks each procedure that nothing blocks, given the results
-// of those marked so far, and repeats that until a pass marks none.
+// markObtainable works out which procedures an applicant can complete when starting with no documents. It sets the
+// obtainable and blockers fields of every supplier. Completing one procedure can unblock another, so it repeats until
+// nothing changes.
 func (all suppliers) markObtainable() {
-	// DependencyCycles removes sources between its rounds, which outdates what the last round computed.
+	// Discard the previous results, because DependencyCycles removes sources between its rounds.
 	for _, s := range all {
 		s.obtainable = false
 		s.dependencies = nil
@@ -152,7 +165,7 @@ func (all suppliers) markObtainable() {
 	for changed := true; changed; {
 		changed = false
 
-		// A supplier is usually listed after the procedures that need it, so going backward saves passes.
+		// Iterate backwards to save passes: a procedure is usually listed after the procedures that require its result.
 		for _, s := range slices.Backward(all) {
 			if s.obtainable {
 				continue
@@ -166,15 +179,17 @@ func (all suppliers) markObtainable() {
 	}
 }
 
-// lacks reports whether doc has suppliers but none of them is obtainable so far.
+// lacks reports whether the document named doc comes only from procedures that are not yet marked as obtainable.
 func (s *supplier) lacks(doc string) bool {
 	sources, ok := s.sources[doc]
 	return ok && !slices.ContainsFunc(sources, func(source *supplier) bool { return source.obtainable })
 }
 
-// findBlockers returns the lacking documents that keep a case from its result: those of the moves that would take it
-// beyond the states that it can reach, and on towards a result. It returns nil if a result is reachable without a
-// lacking document, or if no path leads to one at all.
+// findBlockers returns the sorted names of the documents that prevent a case of this procedure from succeeding. A
+// document is a blocker if the applicant cannot obtain it, and the case cannot get any closer to the outcome Done
+// without it.
+//
+// The result is nil if the case can succeed without such documents, or if no path leads to Done at all.
 func (s *supplier) findBlockers() []string {
 	lacking := func(e edge) nameSet {
 		required := requiredNames(e.transition.Needs, e.branch.Needs)
@@ -182,7 +197,7 @@ func (s *supplier) findBlockers() []string {
 	}
 	isPossible := func(e edge) bool { return len(lacking(e)) == 0 }
 
-	// Find the states that a case can reach without any lacking document.
+	// Find the states that a case can reach without any unobtainable document.
 	var starts []int
 	for _, e := range s.graph.openings {
 		if isPossible(e) {
@@ -191,7 +206,7 @@ func (s *supplier) findBlockers() []string {
 	}
 	reached := s.graph.reach(starts, isPossible)
 
-	// A case that ends in any other way than done, such as by a refusal, gives the applicant no result.
+	// Only the outcome Done gives the applicant a result. A refusal, for example, does not.
 	results := make([]bool, len(reached))
 	for i, state := range s.graph.states {
 		results[i] = state.Outcome == Done
@@ -200,7 +215,9 @@ func (s *supplier) findBlockers() []string {
 		}
 	}
 
-	// A move that only leads back into the reached states is a detour, and its documents block nothing.
+	// The frontier holds the openings and the edges that leave the reached states. Such an edge matters only if it
+	// leads to Done without returning to a reached state. Any other edge is a detour or a dead end, so its documents
+	// block nothing.
 	leadsToResult := s.graph.reachBack(results, func(e edge) bool { return !reached[e.from] })
 	frontier := slices.Clone(s.graph.openings)
 	for i, edges := range s.graph.out {
@@ -218,7 +235,11 @@ func (s *supplier) findBlockers() []string {
 	return sortedSet(blockers)
 }
 
-// dependenciesOf marks, by index, the suppliers that block s directly or indirectly.
+// dependenciesOf returns the procedures whose results s is waiting for, directly or indirectly. These are the
+// procedures that issue the documents in s.blockers, then those that issue their blockers, and so on.
+//
+// Element i of the result is true if all[i] is such a procedure. The result is cached until the next call of
+// markObtainable.
 func (all suppliers) dependenciesOf(s *supplier) []bool {
 	if s.dependencies != nil {
 		return s.dependencies
@@ -239,9 +260,10 @@ func (all suppliers) dependenciesOf(s *supplier) []bool {
 	return s.dependencies
 }
 
-// isDeadlocked reports whether s is blocked and everything it depends on also depends on s. Graph theory
-// calls that a knot. A mere cycle is not enough, because any one of several suppliers would do. A procedure
-// that only depends on a deadlock is free once the deadlock is fixed.
+// isDeadlocked reports whether procedure s is part of a deadlock: s is waiting for the results of other procedures, and
+// all of those are in turn waiting for s, directly or indirectly. (Graph theory calls this a knot.)
+//
+// Being on a cycle is not enough, because a document may have another source outside the cycle.
 func (all suppliers) isDeadlocked(s *supplier) bool {
 	if len(s.blockers) == 0 {
 		return false
@@ -255,8 +277,13 @@ func (all suppliers) isDeadlocked(s *supplier) bool {
 	return true
 }
 
-// shortestCycle formats the shortest cycle from s through doc, once with names and once with
-// titles. s must be deadlocked and doc one of its blockers, so that there is such a cycle.
+// shortestCycle describes, for a warning, how a procedure depends on its own result. The cycle starts with doc, a
+// document that the procedure requires.
+//
+// The path result has a form such as "alley (land_plan) → land-use (alley_plan) → alley". Each procedure is followed by
+// the document that it requires from the next. The titles result is the same text with display titles instead of names.
+//
+// The cycle must exist: s must be deadlocked, and doc must be in s.blockers.
 func (s *supplier) shortestCycle(doc string) (path string, titles i18n.Text) {
 	last := s.searchCycle(doc)
 
@@ -279,7 +306,8 @@ func (s *supplier) shortestCycle(doc string) (path string, titles i18n.Text) {
 	return path, titles
 }
 
-// dependencyStep is one link in a chain of dependencies: needer needs doc, which source produces.
+// dependencyStep is one link in a chain of procedures that require each other's results. The procedure in the needer
+// field requires a document, doc. The procedure in the source field issues that document.
 type dependencyStep struct {
 	previous *dependencyStep // nil for the first step
 	needer   *supplier
@@ -287,8 +315,11 @@ type dependencyStep struct {
 	source   *supplier
 }
 
-// searchCycle searches breadth first for a chain that begins with doc and leads back to s, and returns its last step.
-// There must be such a chain.
+// searchCycle finds the shortest cycle by which a procedure depends on its own result. It starts with doc, a document
+// that the procedure requires. It then follows the procedures that issue that document, their own blocking documents,
+// and so on.
+//
+// It returns the last step of the cycle, which links back to the earlier steps. It panics if there is no cycle.
 func (s *supplier) searchCycle(doc string) *dependencyStep {
 	var queue []*dependencyStep
 	seen := map[*supplier]bool{}
@@ -311,21 +342,23 @@ func (s *supplier) searchCycle(doc string) *dependencyStep {
 	return queue[0]
 }
 
-// checkDependencies warns about dependency cycles (C42), and about suppliers that are not in
-// the catalogue and so cannot be checked (C43). Neither is an error, because applicants who
-// already have the document can still be served.
+// checkDependencies warns if this procedure and others require each other's results, so that an applicant could
+// complete none of them (C42). It also warns if a document comes from a procedure that is not in the catalogue and so
+// cannot be checked (C43).
+//
+// Neither is an error, because applicants who already have the document can still be served.
 func (c *compiler) checkDependencies() {
 	for _, doc := range c.def.Documents {
 		for i, name := range doc.ResultOf {
-			// A procedure that names itself is known, even if it is not in the catalogue yet.
+			// The procedure may name itself, even if it is not in the catalogue yet.
 			if name != c.def.Name && c.children(name) == nil {
 				c.warn("C43", itemPath("documents."+doc.Name+".result_of", i, len(doc.ResultOf)), name)
 			}
 		}
 	}
 
-	// The other procedures are only built, without their guards. Compiling one would
-	// check its dependencies too, so a cycle would cause endless recursion.
+	// Only build the other procedures, without their guards. Compiling them would check their dependencies too, and a
+	// cycle would then cause endless recursion.
 	lookup := func(name string) *Machine {
 		def := c.children(name)
 		if def == nil {

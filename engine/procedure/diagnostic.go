@@ -9,30 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Diagnostic is an error or a warning about a definition.
+// Diagnostic is an error or a warning about a procedure's [Definition], as returned by [Compile] or by the file parser.
 type Diagnostic struct {
-	Code string // such as "C28"
-	// Cause selects among the messages of a code, such as "untitled". It is often empty.
+	Code string // identifies the check, such as "C28"
+	// Cause selects one of several messages for the same Code, as in "untitled". It is often empty.
 	Cause string
-	// Path locates the error, as in "states.sign.transitions.send_back.to". List items count from 1, as
-	// in "timers.legal.within.2.when"; the only item of a set may have no number. A move of
-	// everywhere has its path there, not in each state. The file need not contain the path, so look
-	// for its longest prefix to find a position.
+	// Path locates the problem in the YAML file, as in "states.sign.transitions.send_back.to". List items are numbered
+	// from 1, as in "timers.legal.within.2.when". The number may be omitted if a list has only one item. A transition
+	// that is declared under the key everywhere has its path under that key.
+	//
+	// The path may name a key that is missing from the file. To find a line number, use the longest prefix that exists.
 	Path    string
-	Args    []string // fill {0}, {1}, … in the message; some are "Vietnamese | English"
+	Args    []string // values for {0}, {1}, … in the message; some have the form "Vietnamese | English"
 	Warning bool
 	Hint    i18n.Text // optional advice, added by the parser
 }
 
-// String formats the error or warning in English, with its path and code.
+// String returns the path, the code and the English message.
 func (f Diagnostic) String() string { return f.Path + ": " + f.Code + " " + f.Text().EN }
 
-// hasErrors reports whether some fault is not a warning.
+// hasErrors reports whether diags contains anything other than warnings.
 func hasErrors(diags []Diagnostic) bool {
 	return slices.ContainsFunc(diags, func(f Diagnostic) bool { return !f.Warning })
 }
 
-// sortDiagnostics sorts faults by path, code and arguments, and removes duplicates.
+// sortDiagnostics sorts diags in place by path, code and arguments, and returns the slice without duplicates.
 func sortDiagnostics(diags []Diagnostic) []Diagnostic {
 	compare := func(a, b Diagnostic) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Code, b.Code), slices.Compare(a.Args, b.Args))
@@ -41,8 +42,8 @@ func sortDiagnostics(diags []Diagnostic) []Diagnostic {
 	return slices.CompactFunc(diags, func(a, b Diagnostic) bool { return compare(a, b) == 0 })
 }
 
-// messages maps a code, with an optional cause, to a message of the form "problem; remedy".
-// {0}, {1}, … stand for the fault's arguments.
+// messages holds the message of each diagnostic, in the form "problem; remedy". The key is the diagnostic's Code,
+// optionally followed by a space and its Cause. {0}, {1}, … stand for its Args.
 var messages = map[string]i18n.Text{
 	"C00":              i18n.T("invalid YAML: «{0}»; correct it"),
 	"C01":              i18n.T("unknown key «{0}»; correct or remove it"),
@@ -161,11 +162,12 @@ var messages = map[string]i18n.Text{
 	"L03":              i18n.T("a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date"),
 }
 
-// tooManyPaths is the message of C35 when the search gave up. Its only argument is the timer.
+// tooManyPaths replaces the usual message of C35 if the search for a timer's longest path gave up. Its only argument is
+// the timer's name.
 var tooManyPaths = i18n.T("the paths under timer «{0}» have more than 100000 steps, so their duration was not checked; simplify the loops")
 
-// bilingualArgs marks, by code and index, the arguments that may be "Vietnamese | English".
-// The others are quoted from the file and are shown as they are.
+// bilingualArgs marks, by code and index, the arguments of diagnostics that may have the form "Vietnamese | English".
+// Only the reader's language is shown for those. Other arguments are quotations from the file, and are shown unchanged.
 var bilingualArgs = map[string]map[int]bool{
 	"C00": {0: true},
 	"C04": {1: true},
@@ -173,8 +175,8 @@ var bilingualArgs = map[string]map[int]bool{
 	"C35": {0: true, 1: true, 3: true},
 }
 
-// Text returns the problem and its remedy, without the code or path. It is empty for an
-// unknown code.
+// Text returns the diagnostic's message, which states the problem and how to fix it. The message includes the Hint, but
+// not the Code or the Path. An unknown Code has an empty message.
 func (f Diagnostic) Text() i18n.Text {
 	message, ok := messages[f.Code+" "+f.Cause]
 	if !ok {
@@ -191,7 +193,7 @@ func (f Diagnostic) Text() i18n.Text {
 	return text
 }
 
-// fill replaces {0}, {1}, … in a message with the fault's arguments.
+// fill replaces {0}, {1}, … in message with the elements of f.Args.
 func (f Diagnostic) fill(message i18n.Text) i18n.Text {
 	return i18n.Compose(func(in func(i18n.Text) string) string {
 		var replacements []string

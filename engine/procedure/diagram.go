@@ -8,19 +8,20 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// A diagram depends only on the machine and the language, so it can be stored and compared. It
-// is not an exchange format: it omits refusals, needs and who may make a move.
+// This file draws a procedure as a state diagram. The output depends only on the machine and the language, so it can be
+// stored and compared. It is not an exchange format: it omits branches that refuse, required inputs, and who may make a
+// transition.
 
-// label returns the lines written in the box of s: title, owner, allowance, wait and children.
+// label returns the lines of text for the state's box in a diagram. They give the state's title, owner and time limit,
+// what the state waits for, and which child cases it opens.
 func (s *State) label(m *Machine, lang i18n.Lang) []string {
 	lines := []string{s.Title.In(lang)}
-	// A final state has neither an owner nor a limit.
 	if !s.Final() {
 		owner := m.Role(s.Owner).Title
 		limit := i18n.T("limit: %s", s.Within.Text())
 		lines = append(lines, owner.In(lang), limit.In(lang))
 	}
-	// A state with at also waits for an agency, but the name of the office tells more.
+	// A state with At also has WaitsFor set, but the name of the office is more informative.
 	if s.At != "" {
 		lines = append(lines, i18n.T("at the office «%s»", s.Agency).In(lang))
 	} else if s.WaitsFor != "" {
@@ -28,12 +29,12 @@ func (s *State) label(m *Machine, lang i18n.Lang) []string {
 	}
 
 	for _, child := range s.Opens {
-		if child.IsSteps() { // its office and its limit are the state's
+		if child.IsSteps() { // the lines above already give its office and its limit
 			continue
 		}
 
 		line := i18n.T("child %s: %s", child.Name, child.Procedure).In(lang)
-		// The name of an opinion's procedure is generated, so the office and its time tell the reader more.
+		// An opinion's procedure has a generated name, so show the office and the time limit instead.
 		if child.IsOpinion() {
 			line = i18n.T("asks %s for an opinion within %s", m.OfficeTitle(child.At), child.Within.Text()).In(lang)
 		}
@@ -53,7 +54,8 @@ var waitLabels = map[WaitsFor]i18n.Text{
 	WaitsForProgram:   i18n.T("waits for a program"),
 }
 
-// label returns the lines written on the arrow of t: title, conditions, trigger, whether it sends back, and timers.
+// label returns the lines of text for the arrow that represents t in a diagram. They give the transition's title and
+// conditions, its trigger if it is automatic, whether it sends the case back, and its effect on timers.
 func (t arc) label(m *Machine, lang i18n.Lang) []string {
 	transition := t.transition
 	branch := &transition.Branches[t.branch]
@@ -80,21 +82,23 @@ func (t arc) label(m *Machine, lang i18n.Lang) []string {
 			lines = append(lines, timer.Title.In(lang)+": "+timer.startLabel().In(lang))
 		}
 	}
-	// A stay has no destination, and so enters no state that could start, pause or stop a timer.
+	// A branch without a destination enters no state, so no state can start, pause or stop a timer.
 	if branch.To != "" {
 		lines = append(lines, timerLabels(m, t.from, branch.To, lang)...)
 	}
 	return lines
 }
 
-// timerLabels returns the lines about timers for an arrow between two states, at most one for each timer. from is ""
-// for the opening. It goes by the two states alone, so a line may name a timer that is not active at that point.
+// timerLabels returns diagram labels that say which timers start, pause, resume or stop when a case goes from one state
+// to another. The from argument is "" for the transition that opens the case.
+//
+// The labels depend only on the two states, so a label may mention a timer that is not running at that point.
 func timerLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
 	for _, timer := range m.Timers {
 		var change i18n.Text
 		switch {
-		case slices.Contains(timer.Stops, to): // a stop that the file names is shown even at a final state
+		case slices.Contains(timer.Stops, to): // show an explicit stop even at a final state
 			change = i18n.T("stops")
 		case m.State(to).Final():
 			continue // every timer ends there, so the arrow need not say so
@@ -117,7 +121,7 @@ func (k *Timer) startLabel() i18n.Text {
 	return i18n.T("starts unless already active (%s)", k.Within.Text())
 }
 
-// joinLabel escapes the lines of a label and joins them.
+// joinLabel escapes each line of a diagram label, and joins the lines with sep.
 func joinLabel(lines []string, sep string, escaper *strings.Replacer) string {
 	escaped := make([]string, len(lines))
 	for i, l := range lines {
@@ -126,11 +130,12 @@ func joinLabel(lines []string, sep string, escaper *strings.Replacer) string {
 	return strings.Join(escaped, sep)
 }
 
-// dotEscaper escapes text for a quoted string of DOT.
+// dotEscaper escapes text for use in a quoted string in Graphviz's DOT language.
 var dotEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ", "\r", "")
 
-// DOT draws the procedure for Graphviz. Waiting states are yellow, final states have a double
-// border, automatic moves are dashed and returns are red.
+// DOT returns a state diagram of the procedure in Graphviz's DOT language, with labels in lang. Waiting states are
+// yellow, and final states have a double border. Automatic transitions are dashed, and transitions that send the case
+// back are red.
 func (m *Machine) DOT(lang i18n.Lang) string {
 	var out strings.Builder
 	title := dotEscaper.Replace(m.Title.In(lang))
@@ -138,7 +143,7 @@ func (m *Machine) DOT(lang i18n.Lang) string {
 	fmt.Fprintf(&out, "    graph [label=\"%s\", labelloc=t, fontname=\"sans-serif\"];\n", title)
 	out.WriteString("    node [shape=box, style=\"rounded,filled\", fillcolor=white, fontname=\"sans-serif\"];\n")
 	out.WriteString("    edge [fontname=\"sans-serif\", fontsize=10];\n")
-	out.WriteString("    \"\" [shape=point, width=0.15];\n") // the source of the opening's arrows
+	out.WriteString("    \"\" [shape=point, width=0.15];\n") // the start node, from which a case is opened
 
 	for _, state := range m.States {
 		attrs := ""
@@ -175,8 +180,8 @@ var mermaidEscaper = strings.NewReplacer(
 	"#", "#35;", ";", "#59;", `"`, "#quot;", "<", "#lt;", ">", "#gt;", ":", "#58;", "\n", " ", "\r", "", "%", "#37;",
 )
 
-// Mermaid draws the procedure as a stateDiagram-v2. State names get the prefix s_, because
-// some are keywords of Mermaid.
+// Mermaid returns a state diagram of the procedure in Mermaid's stateDiagram-v2 syntax, with labels in lang. State
+// names get the prefix "s_", because some names would otherwise be Mermaid keywords.
 func (m *Machine) Mermaid(lang i18n.Lang) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "---\ntitle: %q\n---\nstateDiagram-v2\n", m.Title.In(lang))
@@ -193,7 +198,8 @@ func (m *Machine) Mermaid(lang i18n.Lang) string {
 		}
 	}
 
-	// Mermaid writes both the start and the end as [*]. The opening comes from no state, and so from the start.
+	// Mermaid writes both the start and the end as [*]. The transition that opens a case has no source state, so it
+	// leaves from the start.
 	for _, t := range m.arcs() {
 		from := "[*]"
 		if t.from != "" {

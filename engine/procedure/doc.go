@@ -1,36 +1,45 @@
-// Package procedure compiles the [Definition] of an administrative procedure into the [Machine]
-// that its cases run. It checks statically that every state can be reached and left, has an owner
-// and a time limit, every return is marked, and guards read only facts that are known by then.
+// Package procedure compiles the [Definition] of an administrative procedure into a [Machine], the state machine that
+// its cases follow. Package source parses a YAML file into a Definition and compiles it. Package decider uses the
+// Machine to run cases, and reports and user interfaces read the Machine to describe them.
 //
-// It does not read files (see package source), run cases (see package casefile), store
-// versions or know about districts. It holds no state, and a Machine is read-only.
+// [Compile] checks a procedure before any case runs. For example, every state must be reachable, no case may get stuck,
+// and every step needs an owner and a time limit. Every loop must include a transition that is marked as a return, a
+// limit on repetitions, or a wait. A guard (a condition) may read only values that are certain to exist.
 //
-//	m, faults := procedure.Compile(definition, lookup)
-//	if m == nil { … report the errors; each has a path and a message in both languages … }
+//	m, diagnostics := procedure.Compile(definition, lookup)
+//	if m == nil { … report the diagnostics; each has a path and a message in both languages … }
 //	m.Next("sign", "send_back", 0) // "compare", true
+//
+// The package does not read files, store versions or know about districts. It holds no state, and a Machine is
+// read-only.
 //
 // The API of this package may change in any release.
 //
 // # Compiling
 //
-// Types named XDef mirror the file: they keep its order and shorthand, and their guards
-// are source text. Compile turns each into an X. It copies the moves of everywhere into
-// the states, sorts every set by name, and compiles each guard once, in a frozen subset of
-// CEL (guard_env.go). The files check*.go hold the checks, and fault.go has the message
-// for each code (C01, C02, …).
+// Types whose names end in Def, such as [StateDef], mirror the procedure file. They keep the file's order and
+// shorthand, and their guards are source text. Compile turns each into the type without the suffix, such as [State]. It
+// copies the transitions under the key everywhere into the states, and sorts every set by name. It compiles each guard
+// once, using a fixed subset of the Common Expression Language (CEL). Each problem that it finds is a [Diagnostic] with
+// a code such as C01.
 //
-// What another office does for a case is a request, whose procedure Compile derives from the case's own
-// (request.go): see [Machine.Request].
+// A case can ask another office to give an opinion or to carry out some steps. Such a request is a child case, and
+// Compile generates its procedure; see [Machine.Request].
 //
-// Finally Compile hands the transitions to looplab/fsm (fsm.go). When a case runs, guards
-// choose the branch of a move, and the FSM says where that branch leads: see [Machine.Next].
+// Finally, Compile loads the transitions into a looplab/fsm machine. When a case runs, guards choose the branch of a
+// transition, and [Machine.Next] looks up where that branch leads.
 //
 // # Hashes
 //
-// A Machine has two SHA-256 hashes. The rules hash covers what Decide reads: it hashes
-// "motcua-procedure-1\n" followed by the canonical form. The texts hash covers what people
-// read: it hashes "motcua-wording-1\n" followed by an object that maps paths to texts. Both
-// forms are canonical JSON (RFC 8785). The grammar of the canonical form is:
+// A Machine has two SHA-256 hashes, so that a change to the wording can be told from a change to the rules. The rest of
+// this comment specifies them, for those who need to recompute them.
+//
+// The rules hash covers everything that affects how a case runs. Its input is "motcua-procedure-1\n" followed by
+// [Machine.Canonical]. The texts hash covers the display texts. Its input is "motcua-wording-1\n" followed by
+// [Machine.Texts]. Both methods return canonical JSON (RFC 8785).
+//
+// These formats never change, so they keep some older words: "move" for a transition, "clocks" for the timers, and
+// "holder" for the assignee. The grammar of the rules is:
 //
 //	procedure = {"classes": [NAME], "clocks": {NAME: timer}, "confidential": true, "data": {NAME: field},
 //	             "documents": [NAME], "files": {DOCUMENT: files}, "language": INT, "loop_policy": {"at_most": INT},
@@ -59,21 +68,26 @@
 //	OFFICE    = ROLE | FIELD
 //	UNIT      = "same_day" | "working_day" | "working_minute" | "day" | "month" | "minute"
 //
-// Members with a default value are omitted: an empty list, object or string, 0, false,
-// a "by" that names only the holder, and the "branches" of a plain stay. A suspension or a
-// refusal that is given as a text becomes true. Sets are sorted by name. Warnings are sorted
-// by kind (before, after, percent), then unit, then number. Branches, steps and guarded limits
-// keep the order of the file. A week is 7 days, a year 12 months, an hour 60 minutes. A guard is
-// its source text, trimmed and in NFC. A child is identified by its procedure's name, not by
-// its hash. The name of another office is the only text in the canonical form, because time
-// is charged to that name.
+// The following conventions make the encoding unique:
+//   - Members with a default value are omitted. The defaults are 0, false, and an empty list, object or string.
+//   - A "by" that names only the assignee is omitted. So are the "branches" of a transition that simply stays in its
+//     state, and the default file types and size under "files".
+//   - If a suspension or a refusal is given as a text, its value is true.
+//   - Sets are sorted by name. Warnings are sorted by kind (before, after, percent), then unit, then number. Branches,
+//     steps and guarded limits keep the order of the file.
+//   - A week is written as 7 days, a year as 12 months, and an hour as 60 minutes.
+//   - A NUMBER is a string, without trailing zeros in its fraction.
+//   - A guard is its source text, trimmed and normalised to Unicode NFC.
+//   - A child case refers to its procedure by name, not by hash.
+//   - A waiting state that gives a reason instead of a time limit has no "within".
+//   - Only a state with "at" has "follows", "steps" and "onward". "onward" is the first of the other office's
+//     transitions in the file. The state's "agency" is that office's title, and its "opens" omits the request to that
+//     office.
 //
-// A NUMBER is a string, without trailing zeros in its fraction. "files" omits the default types and the default size.
+// "agency" is the only display text among the rules. It is included because waiting time is charged to the office under
+// that title.
 //
-// A stated wait has no "within". Only a state with "at" has "follows", "steps" and "onward", which is the first of
-// the office's moves in the file. Its "agency" is the office's title, and its request is not among its "opens".
-//
-// The paths of the texts are as follows, with N counting from 1:
+// The texts are a JSON object with the following keys, in which N counts from 1:
 //
 //	title, code, level, sector, fee, open, loop_policy.refuse, classes.C, roles.R, events.E
 //	legal.basis.N, legal.decision, legal.source, legal.from, legal.to, legal.unverified.N, legal.differs.RULE
@@ -82,7 +96,7 @@
 //	data.F, data.F.values.V, clocks.K, clocks.K.basis.N
 //	states.S                                     only if the title differs from the duty
 //	states.S.duty, states.S.agency
-//	states.S.within                              only for a stated wait
+//	states.S.within                              only if the state gives a reason instead of a limit
 //	states.S.national_status                     a number, omitted if 0
 //	states.S.steps.T, states.S.steps.T.duty      the first only if the title differs from the duty
 //	states.S.opens.C                             always empty: people read the child's name

@@ -7,25 +7,25 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Document is a document that a move may need.
+// Document declares a document, such as an application form, that a procedure's transitions can require or issue.
 type Document struct {
-	// Name is what needs and issues call the document.
+	// Name identifies the document in the keys needs and issues of a procedure file.
 	Name string
 	// Title is the name that people see.
 	Title i18n.Text
-	// Help tells an applicant what to hand in. It is zero if the file does not say.
+	// Help tells an applicant what to hand in. It may be empty.
 	Help i18n.Text
-	// ResultOf names the procedures that produce the document; any one of them will do.
-	// It is empty if applicants get the document elsewhere.
+	// ResultOf names the procedures that issue this document as their result. The applicant can get the document from
+	// any one of them. ResultOf is empty if applicants get the document elsewhere.
 	ResultOf []string
-	// Accept is the key accept, or nil. [Document.FileTypes] applies the default.
+	// Accept lists the file types that may be uploaded, or is nil for the default. Use [Document.FileTypes] to read it.
 	Accept []FileType
-	// MaxSize is the key max_size, or 0. [Document.MaxFileSize] applies the default.
+	// MaxSize is the size limit for an uploaded file, or 0 for the default. Use [Document.MaxFileSize] to read it.
 	MaxSize Size
 }
 
-// FileTypes returns the types of the files that an applicant may upload for the document, in the order of [FileTypes].
-// By default they are PDF, JPEG and PNG. d is nil for a document that the procedure does not declare.
+// FileTypes returns the file types that an applicant may upload for the document, the most common first. The default is
+// PDF, JPEG and PNG. A nil d stands for a document that the procedure does not declare, and gets the default.
 func (d *Document) FileTypes() []FileType {
 	if d == nil || len(d.Accept) == 0 {
 		return []FileType{PDF, JPEG, PNG}
@@ -35,8 +35,8 @@ func (d *Document) FileTypes() []FileType {
 	return slices.DeleteFunc(slices.Clone(FileTypes), isRefused)
 }
 
-// MaxFileSize returns the size of the largest file that an applicant may upload for the document, by default 20 MB.
-// d is nil for a document that the procedure does not declare.
+// MaxFileSize returns the size of the largest file that an applicant may upload for the document. The default is 20 MB.
+// A nil d stands for a document that the procedure does not declare, and gets the default.
 func (d *Document) MaxFileSize() Size {
 	if d == nil || d.MaxSize == 0 {
 		return defaultFileSize
@@ -44,10 +44,10 @@ func (d *Document) MaxFileSize() Size {
 	return d.MaxSize
 }
 
-// FileType is a type of file that a document may accept.
+// FileType is a file format that a procedure can accept for an uploaded document.
 type FileType string
 
-// The types of files.
+// The supported file formats.
 const (
 	PDF  FileType = "pdf"
 	JPEG FileType = "jpeg"
@@ -56,10 +56,10 @@ const (
 	XLSX FileType = "xlsx"
 )
 
-// FileTypes lists every FileType, the most usual first.
+// FileTypes lists every FileType, the most common first.
 var FileTypes = []FileType{PDF, JPEG, PNG, DOCX, XLSX}
 
-// MediaType returns the type's media type, such as "application/pdf", or "" if t is none of the constants.
+// MediaType returns the MIME type of the file format, such as "application/pdf". It returns "" for an unknown format.
 func (t FileType) MediaType() string {
 	switch t {
 	case PDF:
@@ -79,7 +79,7 @@ func (t FileType) MediaType() string {
 // Size is the size of a file in bytes.
 type Size int64
 
-// The units in which a procedure writes a Size.
+// The units in which a procedure file writes a [Size].
 const (
 	KB Size = 1 << 10
 	MB Size = 1 << 20
@@ -87,11 +87,11 @@ const (
 
 const (
 	defaultFileSize = 20 * MB
-	// largestFileSize is the most that max_size may be. It is all that one applicant may upload.
+	// largestFileSize is the highest allowed value of [Document.MaxSize]. It equals one applicant's whole upload quota.
 	largestFileSize = 200 * MB
 )
 
-// String writes the size as a procedure does, such as "20 MB" or "500 KB". It drops a fraction of a KB.
+// String formats the size as in a procedure file, such as "20 MB" or "500 KB". It rounds down to a whole number of KB.
 func (s Size) String() string {
 	if s%MB == 0 {
 		return strconv.FormatInt(int64(s/MB), 10) + " MB"

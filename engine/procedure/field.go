@@ -6,33 +6,37 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Field declares a data field of the case.
+// Field declares a value that the cases of a procedure can record, such as the applicant's name or the area of a plot.
 type Field struct {
-	// Name is what needs and guards call the field.
+	// Name identifies the field in a transition's inputs and in conditions.
 	Name string
-	// Title is its label in a form.
+	// Title is the field's label in a form.
 	Title i18n.Text
-	// Help tells people how to fill it. It is zero if the file does not say.
+	// Help tells people how to fill in the field. It may be empty.
 	Help i18n.Text
-	// Type is the type of its values.
+	// Type is the type of the field's value.
 	Type Type
-	// Values are the members of an Enum, in the order of the file.
+	// Values lists the allowed values of an Enum, in the order of the procedure file.
 	Values []string
-	// Titles has the title of each member. It is empty if the file lists only names.
+	// Titles maps each of Values to its title. It is empty if the file gives no titles.
 	Titles map[string]i18n.Text
-	// Min and Max bound a number, or the characters of a String. Each is a number such as "-5" or "0.5", or "".
+	// Min and Max are inclusive bounds for a number, or for the length of a String in characters. Each is a number such
+	// as "-5" or "0.5", or "" for no bound.
 	Min, Max string
-	// Pattern is a regular expression that the whole of a String must match, or "". See [Field.CheckLimits].
+	// Pattern, if not empty, is a regular expression that the whole of a String must match. See [Field.CheckLimits].
 	Pattern string
-	// By says whose field it is: ByApplicant, ByOffice, ByParent or "". See [Field.MayFill].
+	// By restricts who may fill in the field. It is ByApplicant, ByOffice, ByParent, or "" if the procedure does not
+	// say. See [Field.MayFill].
 	By string
-	// Personal gives the journal a commitment, never the value.
+	// Personal marks personal data. The journal stores only a hash commitment to the value, so that the value can be
+	// erased.
 	Personal bool
-	// Search lets cases be found by the value of a field that is not personal.
+	// Search lets users find cases by the field's value. The field must not be personal.
 	Search bool
 }
 
-// ValueTitle returns the title of a member of an Enum, or its name if it has no title.
+// ValueTitle returns the display title for one of the values of an Enum field. If there is no title, it returns the
+// value itself.
 func (f *Field) ValueTitle(value string) i18n.Text {
 	if t := f.Titles[value]; !t.IsZero() {
 		return t
@@ -40,12 +44,14 @@ func (f *Field) ValueTitle(value string) i18n.Text {
 	return i18n.Verbatim(value)
 }
 
-// Type is the type of a field.
+// Type is the data type of a procedure's field.
 type Type string
 
-// The types of fields. Money is a whole amount: of đồng in Viet Nam, and elsewhere of what the field's
-// title names; an amount with cents is a Decimal. A Decimal is exact; see [ParseDecimal]. A PersonalNumber
-// is the twelve digits that identify a Vietnamese citizen; other countries' numbers are Strings.
+// The data types of fields.
+//
+// Money is a whole amount. The currency is the đồng in Viet Nam; elsewhere, the field's title names the currency. Use
+// Decimal for an amount with cents. A Decimal is exact; see [ParseDecimal]. A PersonalNumber is the twelve digits that
+// identify a Vietnamese citizen. Use String for other countries' identity numbers.
 const (
 	String  Type = "string"
 	Integer Type = "integer"
@@ -58,18 +64,19 @@ const (
 	Decimal        Type = "decimal"
 	PersonalNumber Type = "personal_number"
 
-	// District is the id of a district of the same province, or "other" for any other office. It is never personal.
+	// District is the ID of a district in the same province, or "other" for any other office. Such a field cannot be
+	// marked as personal data.
 	District Type = "district"
 )
 
-// OtherDistrict is the value of a [District] field for an office that is no district of this province.
+// OtherDistrict is the value of a [District] field that stands for any office outside the province's districts.
 const OtherDistrict = "other"
 
 // fieldTypes lists every Type, sorted.
 var fieldTypes = []Type{Boolean, Date, Decimal, District, Enum, Instant, Integer, Money, PersonalNumber, String}
 
-// Text describes how to write a value of the type. It is empty for a String, which can be any
-// text, and for an Enum, whose field lists the values.
+// Text returns a hint on how to write a value of the type, such as "true or false". It is empty for a String, which can
+// be any text, and for an Enum, whose values depend on the field.
 func (t Type) Text() i18n.Text {
 	switch t {
 	case Integer:
@@ -92,7 +99,9 @@ func (t Type) Text() i18n.Text {
 	return i18n.Text{}
 }
 
-// TypedText is [Type.Text] for a person, who writes numbers and dates as their language does.
+// TypedText returns a hint on how to enter a value of this type in a form, such as "a whole amount, such as 150,000 or
+// 150000". Numbers and dates follow the conventions of the reader's language. [Type.Text] describes the
+// language-independent format instead.
 func (t Type) TypedText() i18n.Text {
 	switch t {
 	case Money:
@@ -105,7 +114,8 @@ func (t Type) TypedText() i18n.Text {
 	return t.Text()
 }
 
-// Title returns the display name of the type. A String is called text, and so is an unknown type.
+// Title returns the display name of the type, such as "whole number". For a String or an unknown type, it returns
+// "text".
 func (t Type) Title() i18n.Text {
 	switch t {
 	case Integer:
@@ -130,35 +140,37 @@ func (t Type) Title() i18n.Text {
 	return i18n.T("text")
 }
 
-// Value is the value of a field, as guards and until limits read it. The zero Value means
-// unknown. Values are comparable.
+// Value holds the value of a case's field, in the form that conditions and time limits read. Type says which of the
+// other fields is used. The zero Value means that the case has no value for the field. Values can be compared with ==.
 type Value struct {
 	Type Type
-	Text string    // String, Enum, PersonalNumber, District, Decimal (as "1250.5") and Date (as "2026-03-01")
-	Int  int64     // Integer and Money; Boolean: 1 is true
-	Time time.Time // Instant, UTC, truncated to microseconds
+	Text string    // for String, Enum, PersonalNumber, District, Decimal ("1250.5") and Date ("2026-03-01")
+	Int  int64     // for Integer, Money and Boolean (1 is true)
+	Time time.Time // for Instant; in UTC, truncated to microseconds
 }
 
-// Subject is the name of the String field that says what a case is about. Lists show it after
-// the title of the procedure, unless it is personal.
+// Subject is the name of the String field that says what a case is about. Lists of cases show its value after the
+// procedure's title, unless the field holds personal data.
 const Subject = "subject"
 
-// The names of the documents and fields with which a procedure ends. Web pages and printed registers recognise the
-// ending by them.
+// Conventional names for the documents and fields of a procedure's last steps, in which the result is signed and handed
+// over. Web pages and printed registers look for these names to show how a case ended.
 const (
-	Draft        = "draft"         // the document that the signer reads
+	Draft        = "draft"         // the draft that the signer reads
 	Signed       = "signed"        // the signed result or refusal
-	ResultNumber = "result_number" // its number
-	CollectedBy  = "collected_by"  // who collected it at the desk
-	PostalCode   = "postal_code"   // the tracking code, if it went by post
+	ResultNumber = "result_number" // the reference number of the signed document
+	CollectedBy  = "collected_by"  // who collected the result at the front desk
+	PostalCode   = "postal_code"   // the tracking code, if the result was sent by post
 	FeePaid      = "fee_paid"      // the amount that was paid, which cannot be negative
-	IsPart       = "is_part"       // set by a parent case, so that its part ends when it is decided
+	// IsPart is a flag that a parent case sets to make its child a part of a larger application. Such a child ends as
+	// soon as it is decided, because the parent hands over the result.
+	IsPart = "is_part"
 )
 
 // FeeDue is the name of the Money field that says how much the applicant has to pay.
 const FeeDue = "fee_due"
 
-// Online is the name of the Boolean field that says whether the applicant opened the case. See [Field.IsOnline].
+// Online is the name of the Boolean field that says whether the applicant opened the case online. See [Field.IsOnline].
 const Online = "online"
 
 // The names of the [ContactFields].
@@ -168,16 +180,17 @@ const (
 	ResultBy = "result_by" // how the applicant wants to get the result
 )
 
-// The values of [ResultBy] with which the applicant need not come for the result.
+// Values of the field [ResultBy] that mean that the applicant need not collect the result in person.
 const (
 	ResultByPost = "post"
 	ResultOnline = "online"
 )
 
-// ContactFields are the applicant's contact details on the prescribed receipt (form 01 of
-// Thông tư 03/2025/TT-VPCP and of its successor). The opening of any procedure that issues a
-// receipt accepts them without a declaration. A procedure that declares one of these names
-// uses its own declaration.
+// ContactFields declares the applicant's contact details, which appear on the official receipt for an application (form
+// 01 of Thông tư 03/2025/TT-VPCP and of its successor).
+//
+// If a procedure issues a receipt, these fields can be given when a case is opened, even though the procedure does not
+// declare them. If a procedure does declare one of these names, its own declaration applies.
 var ContactFields = []Field{
 	{
 		Name: Address, Type: String, Personal: true, Title: i18n.T("Address"),

@@ -8,17 +8,22 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file says who may fill a field, and with which values.
+// This file defines who may fill in a field, and which values are valid.
 
-// MaxLength is the most characters that the value of a [String] field can have.
+// MaxLength is the maximum number of characters in the value of a [String] field.
 const MaxLength = 4000
 
-// fillers lists the values of the key by of a field, sorted.
+// fillers lists the valid non-empty values of [Field.By], sorted.
 var fillers = []string{ByApplicant, ByOffice, ByParent}
 
-// MayFill reports whether somebody may give the field a value. who is [ByApplicant], [ByParent], or [ByOffice] for
-// officers and programs. A parent case may fill any field, and the office any that is not the parent's. An applicant
-// may fill neither of theirs, and never says what is due, what was paid, or whether they filed online.
+// MayFill reports whether an actor of the given kind may set the field's value. A procedure can reserve a field for one
+// kind of actor with [Field.By]. The who parameter is one of:
+//
+//   - [ByParent], a parent case, which may set any field.
+//   - [ByOffice], an officer or a program, which may set any field that is not reserved for the parent.
+//   - [ByApplicant], the applicant, who may set any field that is not reserved for the office or the parent.
+//
+// Applicants are never trusted to state the fee that is due or paid, or whether they applied online.
 func (f *Field) MayFill(who string) bool {
 	switch who {
 	case ByParent:
@@ -32,13 +37,13 @@ func (f *Field) MayFill(who string) bool {
 	return !isOfOthers && !isFee && !f.IsOnline()
 }
 
-// IsOnline reports whether the field is the boolean [Online], which the engine sets when an applicant opens a case.
+// IsOnline reports whether f is the Boolean field named [Online], which the engine sets when an applicant opens a case.
 func (f *Field) IsOnline() bool { return f.Name == Online && f.Type == Boolean }
 
-// Length returns the fewest and the most characters of a [String] field. Without Min and Max, they are 0 and
+// Length returns the minimum and maximum number of characters in the value of a [String] field. The defaults are 0 and
 // [MaxLength].
 func (f *Field) Length() (least, most int) {
-	// Compile has checked the bounds, so only an absent one fails to parse.
+	// Compile has validated the bounds, so parsing fails only if a bound is absent.
 	least, _ = strconv.Atoi(f.Min)
 	most, err := strconv.Atoi(f.Max)
 	if err != nil {
@@ -47,8 +52,9 @@ func (f *Field) Length() (least, most int) {
 	return least, most
 }
 
-// CheckLimits says which of Min, Max and Pattern a value breaks, in words such as "must be at least 2". It returns the
-// zero Text if it breaks none. The value must be one of the field's type. The result does not quote it.
+// CheckLimits validates value against the field's Min, Max and Pattern. It returns a message such as "must be at least
+// 2", or the zero Text if value is valid. The message never includes the value. The caller must already have checked
+// that value is of the field's type.
 func (f *Field) CheckLimits(value string) i18n.Text {
 	if f.Type == String {
 		return f.checkText(value)
@@ -63,7 +69,8 @@ func (f *Field) CheckLimits(value string) i18n.Text {
 	return i18n.Text{}
 }
 
-// checkText is [Field.CheckLimits] for a String.
+// checkText validates the value of a String field against the field's length limits and Pattern. It returns a message
+// for the user, or the zero Text if value is valid.
 func (f *Field) checkText(value string) i18n.Text {
 	least, most := f.Length()
 	length := utf8.RuneCountInString(value)
@@ -74,13 +81,15 @@ func (f *Field) checkText(value string) i18n.Text {
 	case length > most:
 		return i18n.T("must have at most %d characters", most)
 	case f.Pattern != "" && !matchesPattern(f.Pattern, value):
-		// A pattern means nothing to an applicant, which is why it must come with help.
+		// Show the help text, because a regular expression means nothing to an applicant. A field with a pattern always
+		// has help.
 		return i18n.T("is not in the expected form: %v", f.Help)
 	}
 	return i18n.Text{}
 }
 
-// isLess compares two numbers exactly. It is false if either is no number, as an absent bound is.
+// isLess reports whether the decimal number a is less than b, without rounding. It returns false if either string is
+// empty or not a number, so an absent bound is never violated.
 func isLess(a, b string) bool {
 	if a == "" || b == "" {
 		return false

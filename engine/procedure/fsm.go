@@ -12,20 +12,24 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// initialState is the FSM's state before a case is opened. It is not a valid state name.
+// initialState is the state of the looplab/fsm machine before a case is opened. It cannot clash with a procedure's
+// states, because it is not a valid state name.
 const initialState = "/"
 
-// Next asks looplab/fsm where a branch of an event leads from a state. state is "" before the
-// opening, and branch is an index into [Move.Branches]. The destination is "" for a stay. ok
-// is false if the FSM has no such transition, as for a branch that refuses.
+// Next returns the state that a case enters when the given event happens in the given state. Pass "" as the state for
+// the event that opens a case.
 //
-// Next evaluates no guard: the caller chooses the branch.
+// A transition can have several branches, and branch is an index into [Transition.Branches]. Next evaluates no
+// conditions; the caller chooses the branch.
+//
+// If the case stays in its state, Next returns "", true. If there is no such branch, or the branch refuses the command,
+// Next returns "", false.
 func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
 	automaton := m.fsms.get()
 	defer m.fsms.put(automaton)
 	automaton.SetState(cmp.Or(state, initialState))
 
-	// Ask first, because Event would scan all transitions to word its error.
+	// Check first, because a failing Event would scan all transitions to build its error.
 	name := eventName(event, branch)
 	if !automaton.Can(name) {
 		return "", false
@@ -39,22 +43,26 @@ func (m *Machine) Next(state, event string, branch int) (to string, ok bool) {
 	return automaton.Current(), true
 }
 
-// FSM returns a new copy of the looplab/fsm machine that [Machine.Next] asks, for example to
-// draw it. Nothing done to the copy affects a case.
+// FSM returns the procedure as a new looplab/fsm machine, for example to draw it. [Machine.Next] uses an identical
+// machine, but changes to this copy affect no case.
 //
-// It starts in the state "/", which [OpenEvent] leaves. The branches of an event e are the
-// events e, e/2, e/3 and so on, without those that refuse. A stay is a self-transition. There
-// are no callbacks: guards, timers and effects are data that package casefile evaluates.
+// The FSM starts in the state "/", and [OpenEvent] leaves that state. Each branch of a transition is a separate FSM
+// event: the branches of "sign" are named "sign", "sign/2", "sign/3" and so on. Branches that refuse the command are
+// omitted. A branch that stays in its state is a self-transition.
+//
+// The FSM has no callbacks, because package decider evaluates conditions and timers.
 func (m *Machine) FSM() *fsm.FSM { return m.fsms.build() }
 
-// FromEvents begins a definition from the events of a looplab/fsm machine. The opening leads to
-// initial, each event becomes a move of its sources, and a state that is the source of no event is final, with
-// the outcome done. Names serve as titles. The definition still needs a name, a title, a legal basis, roles and who may
-// open a case; and an owner, a duty and a limit for each state that is not final. [Compile] lists what is missing.
+// FromEvents converts the events of a looplab/fsm machine into the skeleton of a [Definition]. A new case starts in the
+// state named initial. Each event becomes a transition in each of its source states. A state that no event leaves
+// becomes a final state with the outcome [Done]. Names are also used as titles.
+//
+// The caller must add the procedure's name, title, legal basis and roles, and say who may open a case. Each state that
+// is not final also needs an owner, a duty and a time limit. [Compile] reports what is still missing.
 func FromEvents(initial string, events fsm.Events) *Definition {
 	def := &Definition{Language: 1, Version: 1, Open: &TransitionDef{Title: i18n.T("Receive"), To: initial}}
 
-	// A state begins as final, and becomes open when it gets its first move.
+	// A state is declared as final, and stops being final when it gets its first transition.
 	declare := func(name string) *StateDef {
 		if def.State(name) == nil {
 			def.States = append(def.States, StateDef{Name: name, Title: i18n.Verbatim(name), Outcome: Done})
@@ -63,15 +71,15 @@ func FromEvents(initial string, events fsm.Events) *Definition {
 	}
 
 	declare(initial)
-	isTitled := map[string]bool{} // by event
+	isTitled := map[string]bool{} // keyed by event name
 	for _, event := range events {
 		for _, from := range event.Src {
 			transition := TransitionDef{Event: event.Name}
-			if !isTitled[event.Name] { // only one move of an event may have the title (C05)
+			if !isTitled[event.Name] { // only one transition of an event may have a title (C05)
 				transition.Title = i18n.Verbatim(event.Name)
 				isTitled[event.Name] = true
 			}
-			if event.Dst != from { // a stay has no destination
+			if event.Dst != from { // a transition that stays in its state must leave To empty
 				transition.To = event.Dst
 			}
 
@@ -84,7 +92,8 @@ func FromEvents(initial string, events fsm.Events) *Definition {
 	return def
 }
 
-// eventName returns the FSM's name for a branch of an event.
+// eventName returns the looplab/fsm event name for a branch of a transition, given the branch's index. For the event
+// "sign", branch 0 is "sign" and branch 1 is "sign/2".
 func eventName(event string, branch int) string {
 	if branch == 0 {
 		return event
@@ -92,14 +101,15 @@ func eventName(event string, branch int) string {
 	return event + "/" + strconv.Itoa(branch+1)
 }
 
-// fsmPool lends out the FSMs of one machine. An FSM has a current state, so callers cannot
-// share one. Each sets that state first, so no result depends on which FSM it gets.
+// fsmPool is a pool of looplab/fsm machines for one procedure. An FSM has a current state, so concurrent calls of
+// [Machine.Next] cannot share one. Next sets the state before each use, so all FSMs in the pool are interchangeable.
 type fsmPool struct {
 	events fsm.Events
 	idle   sync.Pool
 }
 
-// newFSMPool returns a pool of FSMs with one event for each transition of m.
+// newFSMPool returns a pool of looplab/fsm machines for m. They have one event for each branch of each transition,
+// except for branches that refuse the command.
 func newFSMPool(m *Machine) *fsmPool {
 	p := &fsmPool{}
 	for _, t := range m.arcs() {

@@ -5,34 +5,36 @@ import (
 	"strings"
 )
 
-// graph holds the moves that change the state, ignoring guards. States are identified by their
-// index in Machine.States.
+// graph represents a procedure as a directed graph of states, for reachability and cycle checks. It ignores conditions,
+// and omits transitions that do not change the state. States are identified by their index in Machine.States.
 type graph struct {
 	states   []*State
-	openings []edge   // the branches of the opening
-	out      [][]edge // by state, sorted by event and branch
-	reached  []bool   // by state: reachable from the opening
+	openings []edge   // the edges by which a new case enters its first state
+	out      [][]edge // the outgoing edges of each state, sorted by event and branch
+	reached  []bool   // whether a new case can ever reach each state
 }
 
-// edge is a branch that leads to another state.
+// edge is a branch of a transition that takes a case from one state to a different state. from and to are indexes into
+// graph.states.
 type edge struct {
 	from, to   int
 	transition *Transition
 	branch     *Branch
 }
 
-// noState is the source of the opening's edges.
+// noState is the value of edge.from for the transition that opens a case.
 const noState = -1
 
-// newGraph builds the graph of m. It also accepts a faulty machine, which may lack an opening or name unknown states.
+// newGraph builds the state graph of m. It also accepts a machine with compile errors, which may have no opening
+// transition or may refer to unknown states.
 func newGraph(m *Machine) *graph {
 	edgesOf := func(from int, transition *Transition) []edge {
 		var edges []edge
 		for i := range transition.Branches {
 			branch := &transition.Branches[i]
 
-			// A stay or a refusal names no state, and so gets no edge. Nor does a branch that names its own state,
-			// which is a fault (C11) and would also show as a cycle.
+			// A branch that stays or refuses has no destination, and so gets no edge. Also skip a branch that names its
+			// own state: that is error C11, and should not be reported again as a cycle.
 			to := slices.IndexFunc(m.States, func(s *State) bool { return s.Name == branch.To })
 			if to >= 0 && to != from {
 				edges = append(edges, edge{from: from, to: to, transition: transition, branch: branch})
@@ -55,11 +57,11 @@ func newGraph(m *Machine) *graph {
 	return g
 }
 
-// starts returns the states that the opening can lead to.
+// starts returns the states in which a new case can begin.
 func (g *graph) starts() []int { return mapSlice(g.openings, func(e edge) int { return e.to }) }
 
-// reach marks the given states and those reachable from them over edges that use accepts. A
-// nil use accepts every edge.
+// reach returns the set of states that are reachable from the given states, including those states. The result is
+// indexed by state. It follows only the edges for which use returns true, or all edges if use is nil.
 func (g *graph) reach(from []int, use func(edge) bool) []bool {
 	seen := make([]bool, len(g.states))
 	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
@@ -77,12 +79,14 @@ func (g *graph) reach(from []int, use func(edge) bool) []bool {
 	return seen
 }
 
-// reachBack marks the given states and those that can reach one of them over edges that use
-// accepts.
+// reachBack returns the set of states from which a case can reach one of the given target states. The set includes the
+// targets themselves. An edge is followed only if the use function returns true for it.
+//
+// The parameter named to is the set of targets. Like the result, it is indexed by state.
 func (g *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	seen := slices.Clone(to)
 
-	// Edges are listed only by their source, so repeat until a pass marks nothing new.
+	// There is no index of incoming edges, so repeat until a pass marks nothing new.
 	for changed := true; changed; {
 		changed = false
 		for s := range g.states {
@@ -97,7 +101,8 @@ func (g *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	return seen
 }
 
-// isEnteredFrom reports whether an edge leads to target from one of the states that sources marks.
+// isEnteredFrom reports whether a case can move directly to the target state from one of the given states. The sources
+// parameter is a set of states, indexed by state.
 func (g *graph) isEnteredFrom(sources []bool, target int) bool {
 	for s, edges := range g.out {
 		if sources[s] && slices.ContainsFunc(edges, func(e edge) bool { return e.to == target }) {
@@ -107,10 +112,10 @@ func (g *graph) isEnteredFrom(sources []bool, target int) bool {
 	return false
 }
 
-// shortestPath returns a shortest path from the opening to target over edges that use accepts,
-// or nil.
+// shortestPath returns the states on a shortest path from the opening of a case to the target state, or nil if there is
+// no path. It follows only the edges for which use returns true. The path serves as an example in error messages.
 func (g *graph) shortestPath(target int, use func(edge) bool) []int {
-	var queue [][]int // of paths, breadth first
+	var queue [][]int // paths to extend, in breadth-first order
 	for _, e := range g.openings {
 		if use(e) {
 			queue = append(queue, []int{e.to})
@@ -138,14 +143,17 @@ func (g *graph) shortestPath(target int, use func(edge) bool) []int {
 	return nil
 }
 
-// cycle is a path that returns to its first state by the edge closing.
+// cycle is a path through the state graph that returns to its first state. closing is the last edge of the path.
 type cycle struct {
 	states  []int // the first state is repeated at the end
 	closing edge
 }
 
-// cycles returns one cycle for each back edge of a depth-first search over the reachable
-// states and the edges that use accepts. The result is empty only if these form no cycle.
+// cycles finds loops in the state graph, using only the edges for which use returns true. It ignores states that no
+// case can reach.
+//
+// It returns one cycle for each back edge of a depth-first search. The result may not include every cycle, but is empty
+// only if there are none.
 func (g *graph) cycles(use func(edge) bool) []cycle {
 	var found []cycle
 	var path []int
@@ -171,14 +179,14 @@ func (g *graph) cycles(use func(edge) bool) []cycle {
 		done[s] = true
 	}
 
-	// Begin where cases begin, so that the closing edge is the one that leads back. The other
-	// states follow, because the edges that use accepts may not reach them.
+	// Start where cases start, so that the closing edge is the one that leads back to an earlier step. Then try all
+	// other states, because the selected edges may not reach them.
 	roots := g.starts()
 	for s := range g.states {
 		roots = append(roots, s)
 	}
 	for _, s := range roots {
-		// No case can run into a cycle among unreachable states, and checkReachable reports those states.
+		// Skip unreachable states: no case can loop there, and checkReachable reports them.
 		if g.reached[s] && !done[s] {
 			visit(s)
 		}
@@ -186,7 +194,7 @@ func (g *graph) cycles(use func(edge) bool) []cycle {
 	return found
 }
 
-// format writes a path as "draft → sign → draft".
+// format returns the names of the states on a path, as in "draft → sign → draft".
 func (g *graph) format(states []int) string {
 	return strings.Join(mapSlice(states, func(s int) string { return g.states[s].Name }), " → ")
 }

@@ -18,43 +18,44 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Guard is a compiled condition on the facts of a case, written in the Common Expression
-// Language (CEL). It is safe for concurrent use.
+// Guard is a compiled condition on a case, such as "data.floors > 3". Procedures use guards to allow a transition, and
+// to choose a branch or a time limit. Guards are written in the Common Expression Language (CEL).
+//
+// A Guard is safe for concurrent use.
 type Guard struct {
-	// Source is the text from the file, trimmed and in NFC.
+	// Source is the expression from the procedure file, trimmed and normalised to Unicode NFC.
 	Source string
 
 	program cel.Program
-	expr    ast.Expr  // nil if the guard is faulty
-	fields  []string  // the fields that it mentions
-	text    i18n.Text // empty if it cannot be put into words
+	expr    ast.Expr  // nil if Source did not compile
+	fields  []string  // the names of the fields that Source mentions
+	text    i18n.Text // the description in words, or empty if none could be generated
 }
 
-// Facts gives a guard access to a case. Every result must come from the case's own journal,
-// so that anybody can evaluate the guard again. A guard passes only names that its
-// procedure declares.
+// Facts provides the data of a case to a [Guard]. Every result must come from the case's own journal, so that an
+// auditor can evaluate the guard again. A guard passes only names that its procedure declares.
 type Facts interface {
-	// Has reports whether a field is known. The field may be personal.
+	// Has reports whether the case has a value for the field, which may hold personal data.
 	Has(field string) bool
-	// Value returns the latest value of a field that is not personal.
+	// Value returns the field's latest value. A guard never asks for a field that holds personal data.
 	Value(field string) Value
-	// Visits returns how often the state was entered, including the current visit.
+	// Visits returns how often the case has entered the state, including the current visit.
 	Visits(state string) int64
-	// Count returns how often the event was made before this command.
+	// Count returns how often the event happened before the current command.
 	Count(event string) int64
-	// Child returns how the latest child with this name ended. Both results are empty
-	// until it has ended.
+	// Child returns the final state and the outcome of the latest child case with this name. Both are empty until that
+	// child case has ended.
 	Child(name string) (state string, outcome Outcome)
-	// Outcomes returns the outcomes of the children that have ended, sorted by child name.
-	// Only the latest child of each name counts.
+	// Outcomes returns the outcomes of the child cases that have ended, sorted by the children's names. Only the latest
+	// child of each name counts.
 	Outcomes() []Outcome
-	// Overdue reports whether the journal records that a run of the timer was overdue, and that
-	// entry was not lifted.
+	// Overdue reports whether the timer has ever missed its due date in this case. An expiry that was later retracted
+	// does not count.
 	Overdue(timer string) bool
-	// Expired reports whether the latest run of the timer has reached its end date. It is false
-	// for a timer that has not started.
+	// Expired reports whether the timer has run out since it last started. It is false for a timer that has not
+	// started.
 	Expired(timer string) bool
-	// Classes returns the classes of districts that the journal records for the case, sorted.
+	// Classes returns the sorted names of the district classes that apply to the case, such as "remote".
 	Classes() []string
 }
 
@@ -62,20 +63,20 @@ type Facts interface {
 type GuardReason string
 
 const (
-	// DivisionByZero is a division or a remainder by zero.
+	// DivisionByZero means that the guard applied / or % with a divisor of zero.
 	DivisionByZero GuardReason = "division_by_zero"
-	// Overflow is a result that does not fit in 64 bits.
+	// Overflow means that an intermediate result did not fit in 64 bits.
 	Overflow GuardReason = "overflow"
-	// UnknownFact is a read of a field that has no value. Compile rules this out on the procedure's
-	// own paths, but the preview of an incomplete command may lack a value.
+	// UnknownFact means that the guard read a field that has no value. [Compile] rejects procedures in which that could
+	// normally happen, but it can still happen in the preview of an incomplete command.
 	UnknownFact GuardReason = "unknown_fact"
 )
 
-// GuardError is the error of a guard that could not be evaluated.
+// GuardError is returned by [Guard.Eval] if a condition cannot be evaluated, for example because it divides by zero.
 type GuardError struct {
-	Guard  string // its source
+	Guard  string // the source text of the condition
 	Reason GuardReason
-	Fact   string // the field, for UnknownFact
+	Fact   string // the name of the field without a value, if Reason is UnknownFact
 }
 
 func (e *GuardError) Error() string {
@@ -85,13 +86,14 @@ func (e *GuardError) Error() string {
 	return fmt.Sprintf("guard %q: %s", e.Guard, e.Reason)
 }
 
-// unknownFactError carries the name of a field without a value through CEL.
+// unknownFactError is the error that CEL passes on when a guard reads a field that has no value. The string is the
+// field's name.
 type unknownFactError string
 
 func (u unknownFactError) Error() string { return "unknown fact " + string(u) }
 
-// Eval evaluates the guard. A nil guard is true. The same facts give the same result on every
-// computer. The error is always a *GuardError.
+// Eval reports whether the condition holds for the case that f describes. A nil guard is always true. The result is
+// deterministic: it depends only on f. Any error is a [*GuardError].
 func (g *Guard) Eval(f Facts) (bool, error) {
 	if g == nil {
 		return true, nil
@@ -104,7 +106,8 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 	return result == types.True, nil
 }
 
-// evalError converts an error of CEL. CEL's arithmetic errors have no type, so they are recognised by their text.
+// evalError converts an error from the CEL interpreter into a GuardError. CEL's arithmetic errors have no distinct
+// types, so they are recognised by their text.
 func (g *Guard) evalError(err error) *GuardError {
 	if field, ok := errors.AsType[unknownFactError](err); ok {
 		return &GuardError{Guard: g.Source, Reason: UnknownFact, Fact: string(field)}
@@ -113,18 +116,18 @@ func (g *Guard) evalError(err error) *GuardError {
 	switch err.Error() {
 	case "division by zero", "modulus by zero":
 		return &GuardError{Guard: g.Source, Reason: DivisionByZero}
-	default: // an overflow, or a type error that a list of mixed types has hidden from the type check
+	default: // an overflow, or a type error that the type check missed because of a list of mixed types
 		return &GuardError{Guard: g.Source, Reason: Overflow}
 	}
 }
 
-// Reads reports whether the guard reads a field or tests it with has(). A nil guard reads
-// nothing.
+// Reads reports whether the condition reads the named field or tests it with has(). It returns false for a nil guard.
 func (g *Guard) Reads(field string) bool {
 	return g != nil && slices.Contains(g.fields, field)
 }
 
-// mentions reports whether the guard uses one of the variables, such as visits. A nil or faulty guard uses none.
+// mentions reports whether the condition uses any of the given CEL variables, such as "visits". It returns false if g
+// is nil or did not compile.
 func (g *Guard) mentions(variables ...string) bool {
 	if g == nil || g.expr == nil {
 		return false
@@ -148,12 +151,15 @@ func (g *Guard) source() string {
 	return g.Source
 }
 
-// maxGuardLength is counted in characters.
+// maxGuardLength is the maximum length of a guard's source, in characters.
 const maxGuardLength = 400
 
-// buildGuard compiles the guard at path, and returns nil if source is empty. It reports a
-// faulty guard (C18 to C20, C22) and returns it without a program, so that the graph checks
-// still see a guard.
+// buildGuard compiles a condition that is written in CEL. The path parameter locates the condition in the procedure
+// file, for diagnostics. The result is nil if source is empty, or if c.guards is nil because the caller needs only the
+// procedure's states and transitions.
+//
+// For an invalid condition, buildGuard records the errors and returns a Guard that cannot be evaluated. Later checks
+// can then still tell that there is a condition.
 func (c *compiler) buildGuard(path, source string) *Guard {
 	source = strings.TrimSpace(norm.NFC.String(source))
 	if source == "" || c.guards == nil {
@@ -167,22 +173,22 @@ func (c *compiler) buildGuard(path, source string) *Guard {
 	diagnosticsBefore := len(c.diagnostics)
 	c.compileGuard(path, guard)
 
-	// A faulty guard is not cached, so that it is reported at every path that has it.
+	// Do not cache an invalid guard, so that its errors are reported at every place where it appears.
 	if len(c.diagnostics) == diagnosticsBefore {
 		c.guards.compiled[source] = guard
 	}
 	return guard
 }
 
-// compileGuard completes a guard that has only its source. If the source is faulty, it reports that at path and
-// leaves the guard as it is.
+// compileGuard parses and checks guard.Source, a condition in CEL, and fills in the other fields of guard. If the
+// source is invalid, it records errors at path and leaves guard unchanged.
 func (c *compiler) compileGuard(path string, guard *Guard) {
-	// The bound keeps a guard readable, and is checked first so that CEL never parses a huge text.
+	// The limit keeps guards readable. Check it first, so that CEL never parses a huge text.
 	if utf8.RuneCountInString(guard.Source) > maxGuardLength {
 		c.addError("C19", path)
 		return
 	}
-	if c.guards.env == nil { // it is built for the first guard, because many procedures have none
+	if c.guards.env == nil { // built on first use, because many procedures have no guards
 		c.guards.env = newCELEnv(c.guards.def)
 	}
 
@@ -196,7 +202,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	// walk must precede the type check, because it also rewrites decimal literals as integers.
 	check := &guardCheck{c: c, path: path}
 	check.walk(parsed.NativeRep().Expr(), nil)
-	// The type check could report the same mistakes again, and less clearly.
+	// Skip the type check, which could report the same mistakes again and less clearly.
 	if check.faulty {
 		return
 	}
@@ -222,7 +228,7 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	guard.expr = checked.NativeRep().Expr()
 	guard.fields = mentionedFields(guard.expr)
 
-	// A guard that cannot be put into words is still valid. Guard.Text shows its source instead.
+	// A guard that cannot be described in words is still valid. Guard.Text then shows its source.
 	words := describer{guardEnv: c.guards}
 	text := words.clause(guard.expr)
 	if !words.failed {
@@ -230,7 +236,8 @@ func (c *compiler) compileGuard(path string, guard *Guard) {
 	}
 }
 
-// celErrors are CEL's most common error messages, each with %s for the rest of its text. The first match applies.
+// celErrors lists CEL's most common error messages, so that describeCELError can translate them. %s stands for the rest
+// of the message. The first match applies.
 var celErrors = []i18n.Msg{
 	"undefined field %s",
 	"undeclared reference to %s",
@@ -243,13 +250,15 @@ var celErrors = []i18n.Msg{
 	"expression of type %s",
 }
 
-// describeCELError formats an error of CEL, with its column, as "Vietnamese | English".
+// describeCELError formats an error from the CEL parser or type checker for the author of a procedure. The result
+// includes the column number, and holds both languages in the form "Vietnamese | English".
 func describeCELError(e *common.Error) string {
 	message, _, _ := strings.Cut(e.Message, "\n")
-	message, _, _ = strings.Cut(message, " expecting ") // drop the list of the parser's tokens
+	message, _, _ = strings.Cut(message, " expecting ") // drop the list of expected tokens
 	message = strings.ReplaceAll(message, "mismatched input '<EOF>'", "the guard ends too soon")
 	message = strings.TrimSuffix(message, " (in container '')")
-	message = strings.ReplaceAll(message, " | ", " ¦ ") // a bar would be read as the border between the languages
+	// Replace " | ", because it would be read as the separator between the two languages.
+	message = strings.ReplaceAll(message, " | ", " ¦ ")
 
 	problem := i18n.Verbatim(message)
 	for _, format := range celErrors {
@@ -266,7 +275,8 @@ func describeCELError(e *common.Error) string {
 
 func isIdent(e ast.Expr, name string) bool { return e.Kind() == ast.IdentKind && e.AsIdent() == name }
 
-// selectedField returns F if e is root.F or has(root.F).
+// selectedField returns the name after the dot if e selects a field of the variable named root. For example, if root is
+// "data", it returns "area" for both data.area and has(data.area).
 func selectedField(e ast.Expr, root string) (field string, ok bool) {
 	if e.Kind() != ast.SelectKind || !isIdent(e.AsSelect().Operand(), root) {
 		return "", false
@@ -274,7 +284,8 @@ func selectedField(e ast.Expr, root string) (field string, ok bool) {
 	return e.AsSelect().FieldName(), true
 }
 
-// selectedChild returns N and F if e is children.N.F.
+// selectedChild matches a CEL expression that reads a property of a child case. For children.fire.outcome, it returns
+// "fire", "outcome" and true.
 func selectedChild(e ast.Expr) (child, field string, ok bool) {
 	if e.Kind() != ast.SelectKind {
 		return "", "", false
@@ -283,7 +294,8 @@ func selectedChild(e ast.Expr) (child, field string, ok bool) {
 	return child, e.AsSelect().FieldName(), ok
 }
 
-// operator returns CEL's name of the operator or function that e calls, or "" if e is not a call.
+// operator returns CEL's name for the operator or function that e calls, such as "_&&_". It returns "" if e is not a
+// call.
 func operator(e ast.Expr) string {
 	if e.Kind() != ast.CallKind {
 		return ""
@@ -311,7 +323,8 @@ func operands(e ast.Expr) []ast.Expr {
 	return nil
 }
 
-// mentionedFields returns the fields that e reads or tests with has().
+// mentionedFields returns the name of each field that the CEL expression e reads, as in data.area, or tests, as in
+// has(data.area). The result may contain duplicates.
 func mentionedFields(e ast.Expr) []string {
 	if field, ok := selectedField(e, "data"); ok {
 		return []string{field}
@@ -319,12 +332,18 @@ func mentionedFields(e ast.Expr) []string {
 	return slices.Concat(mapSlice(operands(e), mentionedFields)...)
 }
 
-// visitReads calls read for every field whose value e needs, passing the names that are known
-// at that point. CEL's && and || take their result from whichever side decides, so each side
-// may rely on the has() tests of the other.
+// visitReads finds each place where the CEL expression e reads a field's value. The compiler uses it to reject
+// conditions that might read a missing value.
+//
+// At each place, it calls the read function with the field's name and the set of fields that are certain to have a
+// value there. That set starts as the known parameter, and has() tests add to it. For example, in "has(data.area) &&
+// data.area > 5", the set includes "area".
+//
+// The has() test may also come second, because CEL ignores an error on one side of && or || if the other side decides
+// the result.
 func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	if field, ok := selectedField(e, "data"); ok {
-		if !e.AsSelect().IsTestOnly() { // has() needs no value
+		if !e.AsSelect().IsTestOnly() { // has() does not read the value
 			read(field, known)
 		}
 		return
@@ -333,7 +352,8 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	args := operands(e)
 	switch op := operator(e); op {
 	case operators.LogicalAnd, operators.LogicalOr:
-		// One side matters only if the other does not decide: if it is true for &&, or false for ||.
+		// One side matters only if the other side does not decide the result: that is, if the other is true for &&, or
+		// false for ||.
 		undecided := op == operators.LogicalAnd
 		visitReads(args[0], known.with(knownIf(args[1], undecided)...), read)
 		visitReads(args[1], known.with(knownIf(args[0], undecided)...), read)
@@ -349,7 +369,8 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	}
 }
 
-// ensuredBy returns the fields that must be known if g is true.
+// ensuredBy returns the fields that are certain to have a value whenever g is true, because g tests them with has(). It
+// returns nil if g is nil or did not compile.
 func ensuredBy(g *Guard) nameSet {
 	if g == nil || g.expr == nil {
 		return nil
@@ -357,7 +378,8 @@ func ensuredBy(g *Guard) nameSet {
 	return knownIf(g.expr, true)
 }
 
-// knownIf returns the fields that must be known if e evaluates to result.
+// knownIf returns the fields that are certain to have a value if the CEL expression e evaluates to the given result.
+// For example, "has(data.a) && has(data.b)" guarantees both fields if it is true, and neither field if it is false.
 func knownIf(e ast.Expr, result bool) nameSet {
 	field, isField := selectedField(e, "data")
 	if isField && result && e.AsSelect().IsTestOnly() { // has(data.field) is true
@@ -370,7 +392,8 @@ func knownIf(e ast.Expr, result bool) nameSet {
 	case op == operators.LogicalNot:
 		return knownIf(args[0], !result)
 	case op == operators.LogicalAnd && result, op == operators.LogicalOr && !result:
-		// Only in these two cases must both sides have the same result as the whole.
+		// A true && has two true sides, and a false || has two false sides. Other combinations guarantee nothing about
+		// either side.
 		return knownIf(args[0], result).with(knownIf(args[1], result)...)
 	}
 	return nil

@@ -14,17 +14,20 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// guardCheck checks the syntax tree of a guard before type checking. It reports features of
-// CEL that guards may not use (C18), nested comprehensions (C19), reads of personal fields
-// (C20), undeclared classes (C03), and literals that cannot be a value of the fact they are
-// compared with (C22). CEL would accept these, or report them less clearly.
+// guardCheck validates the syntax tree of a guard (a condition written in CEL) before CEL checks its types. It reports
+// mistakes that CEL would accept, or would explain less clearly:
+//   - features of CEL that guards may not use (C18)
+//   - nested loops, such as all() inside exists() (C19)
+//   - reads of personal data (C20)
+//   - undeclared classes of districts (C03)
+//   - comparisons with an impossible value, such as a misspelt enum value (C22)
 type guardCheck struct {
 	c      *compiler
 	path   string
 	faulty bool
 }
 
-// roots are the variables that may appear only before a dot.
+// roots lists the CEL variables that serve only as namespaces. A guard may write data.area, but not data alone.
 var roots = []string{"data", "visits", "count", "children", "clocks"}
 
 func (gc *guardCheck) addError(code string, args ...string) {
@@ -32,23 +35,27 @@ func (gc *guardCheck) addError(code string, args ...string) {
 	gc.faulty = true
 }
 
-// unsupported reports a feature of CEL that guards may not use.
+// unsupported records an error because the guard uses the named feature of CEL, which procedures may not use.
 func (gc *guardCheck) unsupported(name string) {
 	gc.addError("C18", i18n.T("%s is not part of the guard language", name).String())
 }
 
-// walk checks expr and its subexpressions. loop is the comprehension around it, such as all() or exists(), or nil.
+// walk validates a CEL expression from a procedure's condition, including all subexpressions, and records any errors.
+// It also modifies the expression: a number that is compared with a Decimal field is converted to millionths; see
+// checkDecimals.
+//
+// If expr is inside a call of all() or exists(), the loop parameter is that call. Otherwise it is nil.
 func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 	switch expr.Kind() {
 	case ast.LiteralKind:
 		switch value := expr.AsLiteral().(type) {
 		case types.String, types.Int, types.Bool:
-		default: // no fact is a float, an unsigned number, bytes or null; checkDecimals takes a Decimal's literal
+		default: // guards have no floats, unsigned numbers, bytes or null; checkDecimals handles decimal literals
 			gc.unsupported(value.Type().TypeName())
 		}
 
 	case ast.IdentKind:
-		// A bare root, such as data, has no value of its own. CEL's type check reports unknown identifiers.
+		// A namespace such as data cannot be used on its own. Unknown identifiers are left to CEL's type check.
 		if isRoot(expr) {
 			gc.unsupported(expr.AsIdent())
 		}
@@ -57,18 +64,18 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 		gc.checkFieldRead(expr)
 		gc.checkPeriodRead(expr)
 		if isRoot(expr.AsSelect().Operand()) {
-			return // a root is allowed here, but walking into it would report it
+			return // a namespace is valid before a dot, but walking into it would report an error
 		}
 
 	case ast.CallKind:
 		name := operator(expr)
-		// Guards may use only a subset of CEL's operators and functions, which operations lists.
+		// Guards may use only the operators and functions that are listed in operations.
 		if !slices.ContainsFunc(operations, func(o operation) bool { return o.name == name }) {
 			gc.unsupported(strings.ReplaceAll(name, "_", "")) // CEL marks the operands with _, as in _[_]
 			return
 		}
 		if gc.checkDecimals(expr) {
-			return // both operands are checked, and walking into the Decimal would report it
+			return // both operands have been checked, and walking into the Decimal would report an error
 		}
 		gc.checkComparison(expr.AsCall(), loop)
 
@@ -89,8 +96,12 @@ func (gc *guardCheck) walk(expr ast.Expr, loop ast.ComprehensionExpr) {
 	}
 }
 
-// checkFieldRead reports if e reads a personal field (C20) or a Decimal (C18). The comparisons in which a Decimal
-// may stand go to checkDecimals instead.
+// checkFieldRead records an error if the CEL expression e reads a field that a condition may not read:
+//
+//   - A field with personal data (C20), because the journal stores only a hash of its value.
+//   - A Decimal field (C18), because its value is held in millionths and cannot be mixed with other numbers.
+//
+// A Decimal is allowed in a simple comparison. checkDecimals handles those, so they never get here.
 func (gc *guardCheck) checkFieldRead(e ast.Expr) {
 	field := gc.fieldRead(e)
 	switch {
@@ -104,7 +115,8 @@ func (gc *guardCheck) checkFieldRead(e ast.Expr) {
 
 func isRoot(e ast.Expr) bool { return e.Kind() == ast.IdentKind && slices.Contains(roots, e.AsIdent()) }
 
-// fieldRead returns the declared field F if e is data.F, and nil otherwise, also for has(data.F).
+// fieldRead returns the declaration of the field whose value e reads, if e has the form data.NAME. It returns nil for
+// an undeclared field and for any other expression, including has(data.NAME).
 func (gc *guardCheck) fieldRead(e ast.Expr) *Field {
 	if name, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
 		return gc.c.def.field(name)
@@ -112,14 +124,15 @@ func (gc *guardCheck) fieldRead(e ast.Expr) *Field {
 	return nil
 }
 
-// comparisons are the operators whose operands must have the same type.
+// comparisons lists CEL's comparison operators.
 var comparisons = []string{
 	operators.Equals, operators.NotEquals, operators.Less, operators.LessEquals,
 	operators.Greater, operators.GreaterEquals,
 }
 
-// checkComparison checks the literals on one side of a comparison or of "in" against the fact
-// on the other side.
+// checkComparison records an error if a guard compares something with a literal that is not one of its possible values.
+// For example, it rejects "data.kind == 'shed'" if kind is an enum of house and shop. It also checks "in" expressions.
+// The loop argument is the enclosing all() or exists(), or nil.
 func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionExpr) {
 	args := call.Args()
 	if len(args) != 2 { // walk also passes calls that compare nothing, such as a negation
@@ -129,7 +142,7 @@ func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionE
 	right := args[1]
 
 	switch name := call.FunctionName(); {
-	case slices.Contains(comparisons, name): // the literal may stand on either side
+	case slices.Contains(comparisons, name): // the literal may be on either side
 		gc.checkLiterals([]ast.Expr{right}, gc.domain(left, loop))
 		gc.checkLiterals([]ast.Expr{left}, gc.domain(right, loop))
 	case name == operators.In && right.Kind() == ast.ListKind:
@@ -137,14 +150,14 @@ func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionE
 	case name == operators.In && isIdent(right, "outcomes"):
 		gc.checkLiterals([]ast.Expr{left}, outcomeField)
 	case name == operators.In && isIdent(right, "classes"):
-		// Only a literal can be looked up here. Any other expression has its value only when the guard is evaluated.
+		// Only a literal can be checked now. Any other expression has no value until the guard is evaluated.
 		if class, isLiteral := stringLiteral(left); isLiteral && findNamed(gc.c.def.Classes, class) == nil {
 			gc.addError("C03 class", class)
 		}
 	}
 }
 
-// stringLiteral returns the text of e if e is a literal string.
+// stringLiteral returns the value of e and true if e is a string literal.
 func stringLiteral(e ast.Expr) (string, bool) {
 	if e.Kind() != ast.LiteralKind {
 		return "", false
@@ -153,7 +166,8 @@ func stringLiteral(e ast.Expr) (string, bool) {
 	return string(text), isString
 }
 
-// checkPeriodRead reports if e asks whether a period is overdue (C18), which it never is.
+// checkPeriodRead records an error (C18) if e is clocks.NAME.overdue and the named timer is a period. A period only
+// measures time and sets no deadline, so it can expire but is never overdue. e must be a select expression.
 func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 	name, isDeclared := selectedField(e.AsSelect().Operand(), "clocks")
 	if !isDeclared || e.AsSelect().FieldName() != "overdue" {
@@ -164,11 +178,19 @@ func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 	}
 }
 
-// outcomeField describes an element of the variable outcomes.
+// outcomeField describes the elements of the CEL variable outcomes as an Enum field, so that literals can be checked
+// against the valid outcomes.
 var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcomes)}
 
-// domain describes, as a field, the values that e can have. It returns nil unless e reads a declared field, the state
-// or outcome of a child, or the variable of a loop over outcomes.
+// domain returns the possible values of the CEL expression e, in the form of a Field. The caller uses it to detect a
+// comparison with an impossible value, such as a misspelt state name. It recognises three kinds of expression, and
+// returns nil for any other:
+//
+//   - a declared field, such as data.kind
+//   - the state or outcome of a child case, such as children.fire.state
+//   - the loop variable o in an expression such as outcomes.all(o, o == 'done')
+//
+// The loop parameter is the all() or exists() that encloses e, or nil.
 func (gc *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 	if loop != nil && isIdent(loop.IterRange(), "outcomes") && isIdent(e, loop.IterVar()) {
 		return outcomeField
@@ -179,12 +201,15 @@ func (gc *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 	return gc.fieldRead(e)
 }
 
-// childValues returns the possible values of children.NAME.state or children.NAME.outcome: ""
-// before the child has ended, the ends of its procedure, and the outcome cancelled for a request
-// that could not be opened. It returns nil if the procedure is unknown.
+// childValues returns the values that a guard can get from children.NAME.state or children.NAME.outcome, which describe
+// how a child case ended. The field argument is "state" or "outcome". It returns nil if the child or its procedure is
+// unknown.
+//
+// The values come from the final states of the child's procedure. They also include "", for a child that has not ended,
+// and the outcome "cancelled", for a child that could not be opened.
 func (gc *guardCheck) childValues(name, field string) []string {
 	child := gc.c.def.child(name)
-	// CEL's type check reports a child that no state opens.
+	// CEL's type check reports an undeclared child.
 	if child == nil {
 		return nil
 	}
@@ -211,8 +236,8 @@ func (gc *guardCheck) childValues(name, field string) []string {
 	return values
 }
 
-// checkLiterals reports the literals among exprs that cannot be a value of f. A nil f accepts
-// all.
+// checkLiterals records an error (C22) for each literal in exprs that is not a possible value of field f. It ignores
+// expressions that are not literals, and does nothing if f is nil.
 func (gc *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	for _, e := range exprs {
 		if f != nil && e.Kind() == ast.LiteralKind && !f.accepts(e.AsLiteral()) {
@@ -221,12 +246,14 @@ func (gc *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	}
 }
 
-// accepts reports whether a guard may compare the field with literal: it must be of the field's type, and for an Enum
-// or a Date also a valid value. It accepts none for an Instant, which has no literals, or for a Decimal, whose valid
-// comparisons go to checkDecimals instead.
+// accepts reports whether a condition may compare the field with the given CEL literal. The literal must have the
+// field's type. For an Enum it must be one of the field's values, and for a Date it must be a valid date.
+//
+// The result is always false for an Instant, because conditions have no syntax for a time. It is also false for a
+// Decimal; use checkDecimals for those fields.
 func (f Field) accepts(literal ref.Val) bool {
-	// A field of an unknown type or an Enum without values has a fault of its own. So has a child for which
-	// childValues finds no values. A fault at the literal would only follow from that one.
+	// If the field itself is invalid, that error is reported elsewhere. Accept any literal, to avoid a second error. An
+	// Enum without values may also stand for an unknown child case; see childValues.
 	isEmptyEnum := f.Type == Enum && len(f.Values) == 0
 	if !slices.Contains(fieldTypes, f.Type) || isEmptyEnum {
 		return true

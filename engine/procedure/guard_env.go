@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// operations lists the operators and functions that guards may use. It deliberately omits
-// string "+", indexing, conversions, time functions, bytes, doubles and anything that passes
-// over a list more than once.
+// operations lists the CEL operators and functions that a procedure's conditions may use. It deliberately omits string
+// concatenation, indexing, conversions, time functions, bytes, doubles, and anything that iterates over a list more
+// than once.
 var operations = []operation{
 	{"_&&_", nil},
 	{"_||_", nil},
@@ -37,18 +37,18 @@ var operations = []operation{
 	{"contains", nil},
 }
 
-// operation is an operator or function, under CEL's name, with its allowed overloads. Nil
-// allows all.
+// operation is an operator or function that a procedure's conditions may use. name is CEL's name for it. overloads
+// lists the IDs of the allowed overloads, or is nil to allow all.
 type operation struct {
 	name      string
 	overloads []string
 }
 
-// guardEnv compiles the guards of one definition.
+// guardEnv holds the state that is shared while the guards (conditions) of one procedure are compiled.
 type guardEnv struct {
-	env      *cel.Env // nil until the first guard, because many procedures have none
+	env      *cel.Env // nil until the first guard is compiled, because many procedures have none
 	def      *Definition
-	compiled map[string]*Guard    // by source, so that equal guards are compiled once
+	compiled map[string]*Guard    // keyed by source, so that identical guards are compiled once
 	titles   map[string]i18n.Text // see guardTitles
 }
 
@@ -56,7 +56,9 @@ func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 	return &guardEnv{def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children)}
 }
 
-// newCELEnv declares the allowed operations and the names of a definition to CEL.
+// newCELEnv returns the CEL environment in which the conditions of a procedure are compiled. The environment allows
+// only the operators and functions in operations, and knows the fields, states, events, child cases and timers that def
+// declares.
 func newCELEnv(def *Definition) *cel.Env {
 	subset := env.NewLibrarySubset().AddIncludedMacros("has", "all", "exists", "exists_one")
 	for _, op := range operations {
@@ -67,7 +69,7 @@ func newCELEnv(def *Definition) *cel.Env {
 		subset.AddIncludedFunctions(function)
 	}
 
-	// Each root has a struct type of the same name, which factTypes declares.
+	// Each namespace, such as data, is a variable of a struct type with the same name. factTypes declares those types.
 	root := func(name string) cel.EnvOption { return cel.Variable(name, types.NewObjectType(name)) }
 	celEnv, err := cel.NewCustomEnv(
 		cel.StdLib(cel.StdLibSubset(subset)),
@@ -77,14 +79,16 @@ func newCELEnv(def *Definition) *cel.Env {
 		cel.Variable("classes", types.NewListType(types.StringType)),
 	)
 	if err != nil {
-		// Only the type provider depends on the definition, and setting it cannot fail, so the file is not at fault.
+		// This is a bug and not an error in the file. Only the type provider depends on def, and setting the provider
+		// cannot fail.
 		panic("procedure: cannot build the guard environment: " + err.Error())
 	}
 	return celEnv
 }
 
-// activation resolves the variables of a guard. The five roots all resolve to the Facts, from
-// which factTypes reads their fields.
+// activation implements cel.Activation, which supplies the values of variables while a guard is evaluated. The
+// variables data, visits, count, children and clocks all resolve to the same [Facts]. The getters in factTypes then
+// read the selected field from it.
 type activation struct{ facts Facts }
 
 func (a *activation) ResolveName(name string) (any, bool) {
@@ -101,13 +105,16 @@ func (a *activation) ResolveName(name string) (any, bool) {
 
 func (a *activation) Parent() cel.Activation { return nil }
 
-// factTypes is the types.Provider that declares a procedure's names to CEL, as the fields of
-// struct types. This makes an unknown name a compile error and lets has() work.
+// factTypes implements CEL's types.Provider. It presents the names that a procedure declares as struct fields: for
+// example, the state "sign" becomes the field sign of the variable visits. CEL can then reject an unknown name at
+// compile time, and has() works on fields.
 type factTypes struct {
 	structs map[string]map[string]*types.FieldType
 }
 
-// newFactTypes declares one struct type for each root of a guard, and the types of a child and a timer.
+// newFactTypes declares the CEL struct types through which the conditions of def read a case. Each of the variables
+// data, visits, count, children and clocks has its own type. The types "child" and "clock" describe one child case and
+// one timer.
 func newFactTypes(def *Definition) *factTypes {
 	type fields = map[string]*types.FieldType
 
@@ -157,19 +164,20 @@ func newFactTypes(def *Definition) *factTypes {
 	}}
 }
 
-// childFacts is the value of children.N.
+// childFacts is the value of the CEL expression children.NAME, which says how a child case ended.
 type childFacts struct {
 	state   string
 	outcome Outcome
 }
 
-// timerFacts is the value of clocks.K.
+// timerFacts is the value of the CEL expression clocks.NAME, which refers to one of the case's timers.
 type timerFacts struct {
 	facts Facts
 	name  string
 }
 
-// presentField declares a field that every case has.
+// presentField declares a CEL struct field of type t that always has a value. The get function reads the value from the
+// enclosing struct, which is represented by a T.
 func presentField[T any](t *types.Type, get func(T) any) *types.FieldType {
 	return &types.FieldType{
 		Type:    t,
@@ -178,7 +186,8 @@ func presentField[T any](t *types.Type, get func(T) any) *types.FieldType {
 	}
 }
 
-// dataField declares a field of data, which may have no value yet.
+// dataField declares the CEL struct field data.NAME, through which a condition reads one of the case's values. If the
+// case has no value for the field, has() is false and reading the field fails with an unknownFactError.
 func dataField(name string, t Type) *types.FieldType {
 	return &types.FieldType{
 		Type:  celType(t),
@@ -190,8 +199,8 @@ func dataField(name string, t Type) *types.FieldType {
 			case Integer, Money:
 				return v.Int, nil
 			case Decimal:
-				// Guards compare a Decimal as a whole number of millionths, which is exact. The text was checked when
-				// the case was given it.
+				// Guards see a Decimal as a whole number of millionths, so that comparisons are exact. Parsing cannot
+				// fail, because the text was validated when it was entered.
 				n, _ := toMillionths(v.Text)
 				return n, nil
 			case Boolean:
@@ -216,7 +225,7 @@ func celType(t Type) *types.Type {
 	case String, Enum, Date, PersonalNumber, District:
 		return types.StringType
 	}
-	return types.DynType // an unknown type is reported as C04
+	return types.DynType // an unknown type is reported elsewhere, as C04
 }
 
 // The methods below implement types.Provider.

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Text describes the condition in words, using the titles of its procedure. It returns the
-// source if the guard cannot be put into words.
+// Text describes the condition in plain words for display, using titles instead of names. For example, "data.floors >
+// 3" might become "number of floors is over 3". If the condition is too complex to describe, Text returns its source.
 func (g *Guard) Text() i18n.Text {
 	if g.text.IsZero() {
 		return i18n.Verbatim(g.Source)
@@ -22,8 +22,9 @@ func (g *Guard) Text() i18n.Text {
 	return g.text
 }
 
-// factFormats holds the affirmative and the negative phrase for each kind of fact. %s is the
-// title of the name after the dot.
+// factFormats holds the phrases that describe a simple condition and its negation, in that order. The key is the CEL
+// variable that the condition reads, or "has" for a has() test. %s stands for the title of the field, timer, state or
+// event.
 var factFormats = map[string][2]i18n.Msg{
 	"data":   {"%s", "not “%s”"},
 	"has":    {"“%s” is given", "“%s” is not given"},
@@ -38,7 +39,7 @@ var comparisonFormats = map[string]i18n.Msg{
 	operators.Greater: "%s is over %s", operators.GreaterEquals: "%s is at least %s",
 }
 
-// outcomeTexts describes how a child case ended.
+// outcomeTexts holds the word for each outcome of a child case, for use in the description of a condition.
 var outcomeTexts = map[string]i18n.Text{
 	string(Done):        i18n.T("outcome::done"),
 	string(Refused):     i18n.T("refused"),
@@ -48,8 +49,9 @@ var outcomeTexts = map[string]i18n.Text{
 	string(Cancelled):   i18n.T("cancelled"),
 }
 
-// guardTitles returns the titles of the classes, fields, timers, states, children and events that a guard can name,
-// under keys such as "data.floors". A child whose procedure is unknown has none.
+// guardTitles returns the display titles of everything that the conditions of def can refer to, for use in
+// [Guard.Text]. The keys are CEL names, such as "data.floors" for a field and "visits.sign" for a state. The children
+// function looks up the procedure of a child case; a child with an unknown procedure is omitted.
 func guardTitles(def *Definition, children func(string) *Definition) map[string]i18n.Text {
 	titles := map[string]i18n.Text{}
 	for _, class := range def.Classes {
@@ -72,15 +74,15 @@ func guardTitles(def *Definition, children func(string) *Definition) map[string]
 	}
 
 	for _, transition := range def.transitions() {
-		if !transition.Title.IsZero() { // another move of the same event may be the one with the title
+		if !transition.Title.IsZero() { // only one of an event's transitions has the title
 			titles["count."+transition.Event] = transition.Title
 		}
 	}
 	return titles
 }
 
-// describer puts a guard into words. If any part cannot be described, failed is set and the
-// whole result is discarded.
+// describer translates a guard (a condition written in CEL) into plain words, for [Guard.Text]. It sets failed if any
+// part of the condition cannot be described. The caller must then discard the whole description.
 type describer struct {
 	*guardEnv
 	failed bool
@@ -91,7 +93,7 @@ func (d *describer) fail() i18n.Text {
 	return i18n.Text{}
 }
 
-// lowerFirst adapts a title for use inside a sentence.
+// lowerFirst converts the first letter of t to lower case, so that a title can be used in the middle of a sentence.
 func lowerFirst(t i18n.Text) i18n.Text {
 	return i18n.Compose(func(in func(i18n.Text) string) string {
 		s := in(t)
@@ -100,7 +102,7 @@ func lowerFirst(t i18n.Text) i18n.Text {
 	})
 }
 
-// clause describes a boolean expression.
+// clause describes the boolean CEL expression e in plain words. It sets d.failed if there is no phrase for e.
 func (d *describer) clause(e ast.Expr) i18n.Text {
 	switch e.Kind() {
 	case ast.SelectKind:
@@ -113,14 +115,15 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 	return d.fail()
 }
 
-// call describes a logical operator, a comparison, or a test of the classes or the children's outcomes with "in".
+// call describes a CEL operator and its operands in plain words, for display. It handles &&, ||, !, comparisons, "X in
+// classes" and "X in outcomes". For anything else it sets d.failed.
 func (d *describer) call(call ast.CallExpr) i18n.Text {
 	op := call.FunctionName()
 	args := call.Args()
 
 	switch {
 	case isAndOr(op) && isPresenceTest(args[0], args[1]):
-		// A has() test before a read of the same field usually just makes that read safe, so it is left out.
+		// Omit a has() test that precedes a read of the same field, because the test usually only makes that read safe.
 		return d.clause(args[1])
 	case op == operators.LogicalAnd:
 		return i18n.T("%s and %s", d.term(args[0], op), d.term(args[1], op))
@@ -141,12 +144,14 @@ func (d *describer) call(call ast.CallExpr) i18n.Text {
 	return d.fail()
 }
 
-// isClassTest reports whether e is "X in classes".
+// isClassTest reports whether e has the form "X in classes", which tests whether a case's district belongs to a class
+// such as "remote".
 func isClassTest(e ast.Expr) bool {
 	return operator(e) == operators.In && isIdent(operands(e)[1], "classes")
 }
 
-// class returns the title of the class that the literal e names.
+// class returns the title of the district class that the string literal e names, as in "'remote' in classes". It sets
+// d.failed if e is not a string literal.
 func (d *describer) class(e ast.Expr) i18n.Text {
 	name, isLiteral := stringLiteral(e)
 	if !isLiteral {
@@ -157,8 +162,8 @@ func (d *describer) class(e ast.Expr) i18n.Text {
 
 func isAndOr(op string) bool { return op == operators.LogicalAnd || op == operators.LogicalOr }
 
-// term describes one side of the logical operator op. Words have no precedence, so a side that
-// is joined by the other operator is put in parentheses.
+// term describes one side of an && or || expression in plain words. The parameter e is that side, and op is the
+// operator. Parentheses are added where "and" would otherwise mix with "or", as in "a and (b or c)".
 func (d *describer) term(e ast.Expr, op string) i18n.Text {
 	if inner := connective(e); inner != "" && inner != op {
 		return i18n.T("(%s)", d.clause(e))
@@ -166,20 +171,22 @@ func (d *describer) term(e ast.Expr, op string) i18n.Text {
 	return d.clause(e)
 }
 
-// connective returns the logical operator that joins the description of e, or "" for none.
+// connective reports which conjunction the plain-words description of e will have at its top level, so that the caller
+// can decide whether to add parentheses. It returns operators.LogicalAnd for "and", operators.LogicalOr for "or", and
+// "" for neither.
 func connective(e ast.Expr) string {
 	op := operator(e)
 	args := operands(e)
 
 	if isAndOr(op) {
-		// The description leaves the has() test out, and this operator with it.
+		// The description omits the has() test, and therefore this operator too.
 		if isPresenceTest(args[0], args[1]) {
 			return connective(args[1])
 		}
 		return op
 	}
 
-	// If e asks whether a sum of counts is zero, describer.happened words it with "or" or "and", although e has neither.
+	// A sum can produce a conjunction too: "count.a + count.b > 0" is described as "a has happened or b has happened".
 	comparesSum := slices.Contains(comparisons, op) && operator(args[0]) == operators.Add
 	if !comparesSum {
 		return ""
@@ -195,8 +202,10 @@ func connective(e ast.Expr) string {
 	}
 }
 
-// isPresenceTest reports whether e is a has() test, perhaps negated, of a field that next mentions. Guards need
-// such tests, but descriptions leave them out.
+// isPresenceTest reports whether e only tests for a field that the following expression, next, goes on to use. An
+// example is the left side of "has(data.area) && data.area > 5". A negated has() counts too.
+//
+// Such a test only makes it safe to read the field, so it is left out when the condition is described to users.
 func isPresenceTest(e, next ast.Expr) bool {
 	if operator(e) == operators.LogicalNot {
 		e = operands(e)[0]
@@ -206,15 +215,18 @@ func isPresenceTest(e, next ast.Expr) bool {
 	return isHas && slices.Contains(mentionedFields(next), e.AsSelect().FieldName())
 }
 
-// fact affirms or denies one fact: a boolean field, the presence of a field, a visit, an event
-// or a timer that has run out.
+// fact describes a simple condition in plain words, or describes its negation if affirm is false. For example,
+// has(data.area) becomes "“Area” is given" or "“Area” is not given".
+//
+// The CEL expression e may be a boolean field, a has() test, a timer's flag, or a count of state visits or events. A
+// count is described as having happened or not. For anything else, fact sets d.failed.
 func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
-	// The negation of a compound, such as !(a && b), has no phrase.
+	// There is no phrase for a negated compound condition, such as !(a && b).
 	if e.Kind() != ast.SelectKind {
 		return d.fail()
 	}
 
-	// In clocks.K.overdue and clocks.K.expired, it is clocks.K that has a title.
+	// For clocks.NAME.overdue and clocks.NAME.expired, look up the title of clocks.NAME.
 	selection := e.AsSelect()
 	if _, isOfDeclared := selectedField(selection.Operand(), "clocks"); isOfDeclared {
 		selection = selection.Operand().AsSelect()
@@ -230,8 +242,8 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 
 	switch {
 	case !hasTitle || !hasFormats:
-		// A part of a child, as in has(children.NAME.outcome), has no title. The test of hasFormats is a safeguard:
-		// only children have titles and no phrases, and the type check does not accept a child as a condition.
+		// A property of a child case, as in has(children.NAME.outcome), has no title. The test of hasFormats is only a
+		// safeguard.
 		return d.fail()
 	case !affirm:
 		return i18n.T(formats[1], title)
@@ -241,7 +253,8 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	return i18n.T(formats[0], title)
 }
 
-// quantifier describes all() or exists() over the outcomes of the children.
+// quantifier describes a CEL all() or exists() over the outcomes of child cases in plain words. For example,
+// "outcomes.all(o, o == 'done')" becomes "every child case is done". For a loop of any other form, it sets d.failed.
 func (d *describer) quantifier(loop ast.ComprehensionExpr) i18n.Text {
 	// CEL expands all() into a loop whose step is "result && test", and exists() into one with "result || test".
 	op := operator(loop.LoopStep())
@@ -260,6 +273,8 @@ func (d *describer) quantifier(loop ast.ComprehensionExpr) i18n.Text {
 	return i18n.T("a child case is %s", outcome)
 }
 
+// outcome returns the display word for a child case's outcome, such as "refused", for use in the description of a
+// condition. The CEL expression e must be a literal that names an outcome. Otherwise d.failed is set.
 func (d *describer) outcome(e ast.Expr) i18n.Text {
 	if e.Kind() == ast.LiteralKind {
 		if text, ok := outcomeTexts[fmt.Sprint(e.AsLiteral().Value())]; ok {
@@ -269,8 +284,8 @@ func (d *describer) outcome(e ast.Expr) i18n.Text {
 	return d.fail()
 }
 
-// comparison describes "left op right". The outcome of a child, and whether something has happened at all, have
-// phrases of their own.
+// comparison describes the CEL expression "left op right" in plain words, such as "area is over 5". It prefers a
+// natural phrase where there is one. For example, "count.sign > 0" becomes "“Sign” has happened".
 func (d *describer) comparison(left ast.Expr, op string, right ast.Expr) i18n.Text {
 	child, field, isChild := selectedChild(left)
 	if isChild && field == "outcome" && op == operators.Equals {
@@ -283,7 +298,9 @@ func (d *describer) comparison(left ast.Expr, op string, right ast.Expr) i18n.Te
 	return i18n.T(comparisonFormats[op], d.operand(left, right), d.operand(right, left))
 }
 
-// asOccurrence reports whether a comparison of a count means "at least once" (affirm) or "never".
+// asOccurrence recognises a comparison that only tests whether something has ever happened, so that it can be described
+// without numbers. It returns true, true for "count.sign > 0" or "count.sign >= 1". It returns false, true for
+// "count.sign == 0" or "count.sign < 1". For any other comparison, ok is false.
 func asOccurrence(count ast.Expr, op string, bound ast.Expr) (affirm, ok bool) {
 	if !isCount(count) || bound.Kind() != ast.LiteralKind {
 		return false, false
@@ -297,7 +314,8 @@ func asOccurrence(count ast.Expr, op string, bound ast.Expr) (affirm, ok bool) {
 	return false, false
 }
 
-// isCount reports whether e is a count of visits or events, or a sum of such counts.
+// isCount reports whether the CEL expression e is a counter or a sum of counters. A counter is either visits.STATE (how
+// often the case entered a state) or count.EVENT (how often an event happened).
 func isCount(e ast.Expr) bool {
 	switch e.Kind() {
 	case ast.CallKind:
@@ -310,8 +328,9 @@ func isCount(e ast.Expr) bool {
 	return false
 }
 
-// happened affirms or denies that the counted thing happened. For a sum, it affirms any term
-// or denies all.
+// happened returns a phrase that says that the counter e is above zero or, if affirm is false, that it is zero. For
+// example, count.sign becomes "“Sign” has happened" or "“Sign” has not happened". For a sum of counters, it joins the
+// phrases with "or" if affirm is true, and with "and" otherwise.
 func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	if e.Kind() == ast.SelectKind {
 		return d.fact(e, affirm)
@@ -326,7 +345,10 @@ func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	return i18n.T("%s and %s", left, right)
 }
 
-// operand describes e, which is one side of a comparison. other is the other side.
+// operand describes one side of a CEL comparison in plain words. The parameter e is that side. The parameter other is
+// the opposite side, which decides how to format a literal, for example as money.
+//
+// Only literals, fields and counters (such as count.sign) can be described. For anything else, operand sets d.failed.
 func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	if e.Kind() == ast.LiteralKind {
 		return d.literal(e, other)
@@ -334,18 +356,21 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	if isCount(e) {
 		return i18n.T("the number of %s", d.counted(e, i18n.T(" and ")))
 	}
-	// CEL parses has(data.x) as a selection too, but it does not read the value.
+	// CEL parses has(data.x) as a selection too, but has() does not read the value.
 	if field, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
 		return lowerFirst(d.titles["data."+field])
 	}
 	return d.fail()
 }
 
-// literal describes the literal e as a value of other, the expression that it is compared with.
+// literal formats the CEL literal e for display in the description of a comparison. The parameter other is the opposite
+// side of the comparison. If that side is a field, its type decides the format. For example, in "data.kind == 'shop'",
+// the literal is shown as the title of that enum value.
 func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	value := e.AsLiteral().Value()
 	written := fmt.Sprint(value)
-	// Only a field gives a literal a special form. An event or a state may have the same name as a field.
+	// Only a comparison with a field needs special formatting. Check the prefix, because an event or a state may have
+	// the same name as a field.
 	name, isField := selectedField(other, "data")
 	if !isField {
 		return i18n.Verbatim(written)
@@ -353,13 +378,13 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 
 	field := d.def.field(name) // never nil, because the type check has rejected undeclared fields
 	number, isNumber := value.(int64)
-	// The value of an Enum is shown by its title, and a decimal or an amount of money with the separators of the
-	// reader's language. Other values read as the guard has them.
+	// Show an Enum value by its title, and show a Decimal or Money with the separators of the reader's language.
 	switch {
 	case field.Type == Enum:
 		return lowerFirst(field.ValueTitle(written))
 	case field.Type == Decimal && isNumber:
-		// checkDecimals has rewritten the number in millionths. The literal is no number in has(data.area) == true.
+		// A Decimal is compared in millionths, so convert the literal back for display. The literal need not be a
+		// number: in has(data.area) == true, it is a boolean.
 		return i18n.Number(fromMillionths(number))
 	case field.Type == Money:
 		return i18n.Number(written)
@@ -367,7 +392,10 @@ func (d *describer) literal(e, other ast.Expr) i18n.Text {
 	return i18n.Verbatim(written)
 }
 
-// counted lists the things that e counts. last is the separator before the last term of a sum.
+// counted turns a sum of CEL counters into a list of titles, for display. A counter says how often an event happened or
+// a state was entered. For example, "count.a + count.b + count.c" becomes "“A”, “B” and “C”".
+//
+// The parameter named last is the separator before the final title, such as " and ".
 func (d *describer) counted(e ast.Expr, last i18n.Text) i18n.Text {
 	if e.Kind() == ast.SelectKind {
 		selection := e.AsSelect()

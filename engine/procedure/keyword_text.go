@@ -34,15 +34,17 @@ var keywords = map[string]i18n.Text{
 	"list_reader":        i18n.T("List reader"),
 	"administrator":      i18n.T("Administrator"),
 
-	// A ward gives these roles to its staff before any procedure that declares them is in force.
+	// These roles need built-in titles, because a district can give them to its staff before it runs any procedure that
+	// declares them.
 	"one_stop":  i18n.T("One-stop desk"),
 	"reception": i18n.T("Citizen reception"),
 	"inspector": i18n.T("Verifying office"),
 	"decider":   i18n.T("Chairman of the People's Committee"),
 }
 
-// Keyword returns the display text of a word that no procedure declares: an outcome, an issued
-// document, a built-in actor, a rank or a usual role. Any other word is returned as it is.
+// Keyword returns the display text for a built-in word of the procedure language, such as "supplement request" for
+// "supplement_request". It knows the outcomes, standard documents, built-in actors, staff ranks and common roles. Any
+// other word is returned unchanged.
 func Keyword(name string) i18n.Text {
 	for _, rank := range Ranks {
 		if rank.Name == name {

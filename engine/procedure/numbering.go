@@ -5,52 +5,56 @@ import (
 	"strconv"
 )
 
-// Paths orders the steps of a procedure for people to read: first the main path, and then the exceptions. Every open
-// state is a step of exactly one path.
+// Paths arranges the states of a procedure as numbered lists of steps, for display. The first path is the main path,
+// which a normal case follows. The other paths are exceptions, such as a request for missing documents. Every state
+// that is not final appears in exactly one path.
 //
-// The order depends on that of the file, which a [Machine] does not keep. No decision may therefore depend on it.
+// Use Paths only for display. Its order comes from the order of the procedure file, which must not affect how a case
+// runs.
 type Paths []Path
 
-// Path is a chain of steps, of which each has a link to the next.
+// Path is a sequence of steps in which each step has a transition to the next. See [Paths].
 type Path struct {
-	// Letter is "" for the main path, and "A", "B" and so on for the exceptions.
+	// Letter is "" for the main path, and "A", "B" and so on for the other paths.
 	Letter string
-	// Steps is never empty, except in a main path on which the opening itself ends the case.
+	// Steps is empty only in the main path of a procedure whose cases end as soon as they are opened.
 	Steps []Step
-	// Next is where the last step leads: a final state, or a step that the path rejoins. It is nil if that step
-	// has no forward link.
+	// Next is the state that follows the last step. It is either a final state, or a step that already belongs to a
+	// path. It is nil if the last step can only send the case back.
 	Next *State
 }
 
-// Step is an open state with its place on a path.
+// Step is a state that is not final, together with its number in a [Path].
 type Step struct {
 	*State
-	// Number is "1", "2" and so on in the main path, and "A1", "A2" and so on in the exception A.
+	// Number is "1", "2" and so on in the main path, and "A1", "A2" and so on in path A.
 	Number string
-	// Links are its ways to other states: those of its own moves in the order of the file, then those of everywhere.
+	// Links lists the ways from this state to other states, with the transitions in the order of the procedure file.
+	// The state's own transitions come before those that are declared under the key everywhere.
 	Links []Link
 }
 
-// Link is a branch of a move that leads to another state.
+// Link is a branch of a transition that leads from a [Step] to another state.
 type Link struct {
-	// Transition is the move that has the branch.
+	// Transition is the transition that the branch belongs to.
 	Transition *Transition
 	// To is the state that the branch leads to. It may be final.
 	To *State
-	// SendsBack reports whether the branch is a return.
+	// SendsBack reports whether the branch returns the case to an earlier step.
 	SendsBack bool
 
-	asksForDocuments bool // it is a request for a supplement
+	asksForDocuments bool // the branch asks the applicant for missing documents
 }
 
-// NewPaths finds the paths of a machine that was compiled from def.
+// NewPaths arranges the states of m as numbered steps, for example for a process map. m must have been compiled from
+// def, which supplies the order of the procedure file.
 //
-// The main path is the first way to the outcome [Done] that a depth-first search finds. The search takes moves in
-// the order of the file, and the branch without a condition first, unless the move only chooses an ending. It skips
-// returns and requests for a supplement.
+// The main path is the first route to the outcome [Done] that a depth-first search finds. The search tries transitions
+// in file order. It tries a transition's default branch first, unless the transition can only end the case. It skips
+// transitions that send the case back or ask for missing documents.
 //
-// A step that is on no path yet starts an exception, which follows the first forward link of each step until it ends
-// or rejoins.
+// The remaining states form further paths. Each of these follows the first forward transition of each state, until it
+// reaches a final state or a state that is already numbered.
 func NewPaths(m *Machine, def *Definition) Paths {
 	finder := pathFinder{machine: m, def: def, placed: map[*State]bool{}}
 	openings := linksOf(m, m.Open)
@@ -59,15 +63,15 @@ func NewPaths(m *Machine, def *Definition) Paths {
 		finder.add(way[:len(way)-1], way[len(way)-1])
 	}
 
-	// If the search found nothing, the first of these becomes the main path.
+	// If no route leads to Done, the first path that this adds becomes the main path.
 	finder.followAll(openings)
-	for i := 0; i < len(finder.paths); i++ { // the list grows while it is read
+	for i := 0; i < len(finder.paths); i++ { // the list grows during the loop
 		for _, step := range finder.paths[i].Steps {
 			finder.followAll(step.Links)
 		}
 	}
 
-	// The opening may end every case at once, and with another outcome than Done. Callers still expect a main path.
+	// Callers expect a main path, even if every case ends as soon as it is opened, with an outcome other than Done.
 	if len(finder.paths) == 0 {
 		return Paths{{}}
 	}
@@ -83,7 +87,7 @@ func (p Paths) Steps() []Step {
 	return steps
 }
 
-// Number returns the number of the step with this name, or "" if there is no such step.
+// Number returns the step number of the named state, such as "3" or "A1". It returns "" for a final or unknown state.
 func (p Paths) Number(name string) string {
 	for _, path := range p {
 		if step := find(path.Steps, func(s Step) bool { return s.Name == name }); step != nil {
@@ -93,16 +97,19 @@ func (p Paths) Number(name string) string {
 	return ""
 }
 
-// pathFinder collects the paths of a machine.
+// pathFinder holds the working state of [NewPaths].
 type pathFinder struct {
 	machine *Machine
 	def     *Definition
 	paths   Paths
-	placed  map[*State]bool // the steps of paths
+	placed  map[*State]bool // the states that are already in a path
 }
 
-// searchResult returns the states of the first way over one of links to the outcome Done, including the final
-// state, or nil. tried holds the states that the search has entered.
+// searchResult searches depth first for a route to a final state with the outcome Done, starting with one of the given
+// links. It returns the states on the first such route, including the final state, or nil if there is none.
+//
+// It skips links that send the case back or ask for missing documents. It also skips the states in tried, and adds each
+// state that it visits to tried.
 func (f *pathFinder) searchResult(links []Link, tried map[*State]bool) []*State {
 	for _, link := range links {
 		if link.SendsBack || link.asksForDocuments || tried[link.To] {
@@ -120,7 +127,8 @@ func (f *pathFinder) searchResult(links []Link, tried map[*State]bool) []*State 
 	return nil
 }
 
-// followAll starts a path at each target of links that is open and on no path yet.
+// followAll adds a new path for each link whose destination is neither final nor already in a path. The new path keeps
+// following the first forward link of each state, until it reaches a final state or joins a path.
 func (f *pathFinder) followAll(links []Link) {
 	for _, link := range links {
 		var chain []*State
@@ -137,7 +145,8 @@ func (f *pathFinder) followAll(links []Link) {
 	}
 }
 
-// firstForward returns the target of the first link of a state that is not a return, or nil.
+// firstForward returns the state that follows the given state in a path. That is the destination of the state's first
+// link that does not send the case back to an earlier step. It returns nil if there is no such link.
 func (f *pathFinder) firstForward(state *State) *State {
 	if link := find(f.linksFrom(state), func(l Link) bool { return !l.SendsBack }); link != nil {
 		return link.To
@@ -145,7 +154,8 @@ func (f *pathFinder) firstForward(state *State) *State {
 	return nil
 }
 
-// add numbers a chain of open states, and appends it as a path that leads to next.
+// add appends a new path to f.paths. The states in chain become its numbered steps, and next is the state that follows
+// the last step.
 func (f *pathFinder) add(chain []*State, next *State) {
 	path := Path{Letter: pathLetter(len(f.paths)), Next: next}
 	for i, state := range chain {
@@ -156,7 +166,8 @@ func (f *pathFinder) add(chain []*State, next *State) {
 	f.paths = append(f.paths, path)
 }
 
-// linksFrom returns the links of a state, in the order that [Step] describes.
+// linksFrom returns the links from state to other states, in the order of the procedure file. The state's own
+// transitions come before the shared transitions that are declared under the key everywhere.
 func (f *pathFinder) linksFrom(state *State) []Link {
 	var links []Link
 	for _, written := range f.def.State(state.Name).Transitions {
@@ -164,7 +175,8 @@ func (f *pathFinder) linksFrom(state *State) []Link {
 	}
 
 	for _, written := range f.def.Everywhere {
-		// The move is missing from final states and from those that it excepts, which may have their own for its event.
+		// A shared transition does not apply to final states or to states in its except list. An excepted state may
+		// have its own transition for the event, which was added above.
 		if transition := state.Transition(written.Event); transition != nil && transition.everywhere {
 			links = append(links, linksOf(f.machine, transition)...)
 		}
@@ -172,18 +184,22 @@ func (f *pathFinder) linksFrom(state *State) []Link {
 	return links
 }
 
-// linksOf returns the links of a move. The branch without a condition is taken for the usual one, so it comes first.
-// If the move only chooses an ending, that branch is instead taken for what remains when the full result was not
-// reached, such as a grant in part, and the order of the file is kept.
+// linksOf returns a [Link] for each branch of the transition that has a destination. The most usual branch comes first,
+// so that process maps show it as part of the normal route.
+//
+// The most usual branch is assumed to be the default, which has no condition. The exception is a transition that only
+// chooses between final states. Its default tends to be a lesser result, such as a partial grant, so its branches keep
+// their order.
 func linksOf(m *Machine, transition *Transition) []Link {
-	// NextOpenState is nil for a reissue too, although that leads back to work.
+	// NextOpenState returns nil if a transition can only end the case. It also returns nil for a reissue, which sends
+	// an incorrect result back to be redone, so exclude that event.
 	choosesEnding := m.NextOpenState(transition) == nil && transition.Event != ReissueEvent
 
 	var links []Link
 	for i := range transition.Branches {
 		branch := &transition.Branches[i]
 		to := m.State(branch.To)
-		if to == nil { // the branch stays or refuses
+		if to == nil { // the branch stays in its state or refuses the command
 			continue
 		}
 
@@ -197,7 +213,8 @@ func linksOf(m *Machine, transition *Transition) []Link {
 	return links
 }
 
-// pathLetter names the path at an index like a column of a spreadsheet: "", "A" to "Z", then "AA".
+// pathLetter returns the letter of the path at the given index. Index 0 is the main path, and gives "". Indexes 1 to 26
+// give "A" to "Z", and 27 gives "AA".
 func pathLetter(index int) string {
 	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	if index == 0 {

@@ -11,34 +11,39 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// OfficeStepDef is an [OfficeStep] as written in the file.
+// OfficeStepDef is a step that another office carries out, as written in a procedure file. [Compile] turns it into an
+// [OfficeStep].
 type OfficeStepDef struct {
-	Name    string    // its key under steps
-	Title   i18n.Text // key title
-	Owner   string    // key owner; "" stands for an officer
-	Duty    i18n.Text // key duty
-	Within  BudgetDef // key within
-	Needs   []Need    // key needs
-	Decides bool      // key decides
-}
-
-// OfficeStep is a step that another office does while a case is in a state with at. It becomes a state of that state's
-// request.
-type OfficeStep struct {
-	Name    string    // of that state, and usually of the move that ends it
-	Title   i18n.Text // defaults to the duty
-	Owner   string    // the role in that office, which the asking district does not bind
+	Name    string    // the step's key in the map steps
+	Title   i18n.Text // optional; defaults to Duty
+	Owner   string    // a role in the other office; "" means RankOfficer
 	Duty    i18n.Text // what the owner has to do
-	Within  Budget    // its published time; without limits, it has what is left of the request's
-	Needs   []Need    // what the move that ends it carries
-	Decides bool      // later steps can only go on, and no longer offer the state's other moves
+	Within  BudgetDef // the step's time limit, if any
+	Needs   []Need    // the inputs that are needed to complete the step
+	Decides bool      // whether the office decides its answer in this step
 }
 
-// answerPrefix begins the name of a final state in which a request has chosen a move of its case.
+// OfficeStep is one step of the work that another office does for a case. When a case enters a state that has
+// [State.At], that office gets a request, which is a child case. Each OfficeStep becomes one state of that child case.
+type OfficeStep struct {
+	Name    string    // the name of the child's state, and usually of the transition that completes it
+	Title   i18n.Text // defaults to Duty
+	Owner   string    // a role in the other office; the requesting district need not assign it to a unit
+	Duty    i18n.Text // what the owner has to do
+	Within  Budget    // the official time limit; if empty, the step gets the request's remaining time
+	Needs   []Need    // the inputs that are needed to complete the step
+	Decides bool      // the office decides in this step; later steps, such as stamping, cannot change the result
+}
+
+// answerPrefix starts the names of the final states of a request to another office. The rest of the name is the event
+// that the office chose for the parent case, as in "did_return_case".
 const answerPrefix = "did_"
 
-// AnswerOf returns the event of the case's move that a run of steps has chosen by ending in a state. It returns "" if
-// the request was recalled.
+// AnswerOf returns the event that another office has chosen as its answer to a case.
+//
+// A case can hand work to another office by opening a child case there; see [Child.IsSteps]. The office's answer is
+// encoded in the name of the child's final state, endState. For example, "did_return_case" gives "return_case". The
+// result is "" if the child was cancelled before the office answered.
 func AnswerOf(endState string) string {
 	if event, isAnswer := strings.CutPrefix(endState, answerPrefix); isAnswer {
 		return event
@@ -46,29 +51,38 @@ func AnswerOf(endState string) string {
 	return ""
 }
 
-// IsSteps reports whether the procedure is that of a run of steps at another office.
+// IsSteps reports whether m is the generated procedure for a child case in which another office carries out a series of
+// steps. See [State.At].
 func (m *Machine) IsSteps() bool { return m.IsRequest() && !m.IsOpinion() }
 
-// IsSteps reports whether the child is the run of steps of a state with at.
+// IsSteps reports whether c is the child case in which another office carries out the steps of its parent's state. See
+// [State.At].
 func (c *Child) IsSteps() bool { return len(c.Answers) > 0 }
 
-// Request returns the run of steps that a state with at opens, which is among its Opens. It is nil for any other state.
+// Request returns the child case that asks another office to do the work of this state. It is one of s.Opens. The
+// result is nil if the state is not handled by another office; see [State.At].
 func (s *State) Request() *Child {
 	return find(s.Opens, func(child Child) bool { return child.IsSteps() })
 }
 
-// IsOfficeTransition reports whether a move of the state is made by the office that its at names.
+// IsOfficeTransition reports whether another office may choose the transition. In some states, a case waits while
+// another office does the work; see [State.At]. That office answers by choosing one of the state's transitions. For any
+// other state, the result is false.
 func (s *State) IsOfficeTransition(transition *Transition) bool {
 	request := s.Request()
 	return request != nil && slices.Contains(request.Answers, transition.Event)
 }
 
-// OfficeTitle returns the title of the role or field that an at names.
+// OfficeTitle returns the display title of another office that the procedure sends work to. The argument is a value of
+// [State.At] or [Child.At], and so names a role or a field.
 func (m *Machine) OfficeTitle(at string) i18n.Text { return officeTitle(m.Roles, m.Fields, at) }
 
-// OfficeTitle is [Machine.OfficeTitle] for a definition.
+// OfficeTitle is like [Machine.OfficeTitle], but for a procedure that has not been compiled.
 func (d *Definition) OfficeTitle(at string) i18n.Text { return officeTitle(d.Roles, d.Data, at) }
 
+// officeTitle returns the display title of another office to which a procedure sends work. A procedure identifies such
+// an office by the name of a role or of a field, so the result is the title of that role or field. A role takes
+// precedence over a field with the same name.
 func officeTitle(roles []Named, fields []Field, at string) i18n.Text {
 	if role := findNamed(roles, at); role != nil {
 		return role.Title
@@ -76,12 +90,12 @@ func officeTitle(roles []Named, fields []Field, at string) i18n.Text {
 	if field := find(fields, func(f Field) bool { return f.Name == at }); field != nil {
 		return field.Title
 	}
-	return i18n.Verbatim(at) // in a faulty definition, whose guards still need the titles of its opinions
+	return i18n.Verbatim(at) // an invalid definition; compiling its guards still needs a title
 }
 
-// RequestTitle returns the title of the office that the request with a name asks. Any state may declare the request,
-// because an opinion is also asked for outside the state that opens it. The name stands in if the procedure has no such
-// request, or names no office for it.
+// RequestTitle returns the display title of the office to which the named child case is sent, for example to ask for an
+// opinion. The child may be declared in any state. If there is no such child, or the child names no office,
+// RequestTitle returns the name itself.
 func (m *Machine) RequestTitle(name string) i18n.Text {
 	for _, state := range m.States {
 		for _, declared := range state.Opens {
@@ -93,13 +107,15 @@ func (m *Machine) RequestTitle(name string) i18n.Text {
 	return i18n.Verbatim(name)
 }
 
-// isAtField reports whether an at names a field. A role of the same name takes precedence.
+// isAtField reports whether at, which names another office, refers to a field and not to a role. If a role and a field
+// have the same name, the role takes precedence.
 func (d *Definition) isAtField(at string) bool {
 	return findNamed(d.Roles, at) == nil && d.field(at) != nil
 }
 
-// officeTransitions returns the moves that the office of a state with at makes, in the order of the file. They are the
-// holder's moves that the state itself declares, and that leave it.
+// officeTransitions returns the possible answers of another office that does the work of this state; see [State.At].
+// The office stands in for the case's assignee, so an answer is any manual transition by which the assignee could leave
+// the state. Only the state's own transitions count, and they are returned in file order.
 func (s *StateDef) officeTransitions() []*TransitionDef {
 	var transitions []*TransitionDef
 	for i := range s.Transitions {
@@ -112,7 +128,11 @@ func (s *StateDef) officeTransitions() []*TransitionDef {
 	return transitions
 }
 
-// buildOffice completes a state with at. For its own district, it is a wait for that office, which gets a request.
+// buildOffice finishes compiling a state in which another office does the work. The case waits in that state, while the
+// office works on a child case, called a request. buildOffice marks the state as waiting, and adds the request to
+// state.Opens.
+//
+// The path parameter is the state's location in the procedure file, for diagnostics.
 func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	state.WaitsFor = WaitsForAgency
 	state.Agency = c.def.OfficeTitle(def.At)
@@ -130,15 +150,16 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	}
 
 	transitions := def.officeTransitions()
-	if len(transitions) == 0 { // reported as C34 or C06
+	if len(transitions) == 0 { // the office has no possible answer; another check reports that
 		return
 	}
 
-	// The office supplies what its moves need, so the request returns those values to the case, each of them once.
+	// The other office supplies the inputs of its transitions, so the request must copy those values back to the parent
+	// case.
 	var returns []Pair
 	for _, transition := range transitions {
 		for _, need := range transition.allNeeds() {
-			// The reason is no field. It comes with the entry that ends the request.
+			// The reason is not a field. It comes from the journal entry that ends the request.
 			if need.Name != NeedReason && !fillsName(returns, need.Name) {
 				returns = append(returns, Pair{To: need.Name, From: need.Name})
 			}
@@ -146,7 +167,8 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	}
 
 	answers := mapSlice(transitions, func(transition *TransitionDef) string { return transition.Event })
-	// The first is the move that the last step makes. The order of the others in the file must not matter.
+	// Keep the first event in place, because completing the last step chooses it. Sort the others, because their order
+	// in the file must not matter.
 	slices.Sort(answers[1:])
 
 	state.Opens = append(state.Opens, Child{
@@ -162,7 +184,10 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	state.Opens = sortedByName(state.Opens, func(child Child) string { return child.Name })
 }
 
-// allNeeds returns the needs of a move and of all its branches. An office cannot know which branch the case will take.
+// allNeeds returns the combined inputs of the transition and of all its branches.
+//
+// It is needed when a case hands its work to another office, which answers by choosing a transition. That office cannot
+// know which branch the case will then take, so it must supply the inputs for every branch.
 func (m *TransitionDef) allNeeds() []Need {
 	needs := m.Needs
 	for _, branch := range m.Choose {
@@ -171,7 +196,8 @@ func (m *TransitionDef) allNeeds() []Need {
 	return needs
 }
 
-// MergeNeeds returns the needs of both lists, each once. A need is optional unless one of the lists requires it.
+// MergeNeeds returns the union of two lists of inputs, without modifying either list. An input that is in both lists is
+// optional only if both say so.
 func MergeNeeds(needs, more []Need) []Need {
 	merged := slices.Clone(needs)
 	for _, need := range more {
@@ -184,25 +210,31 @@ func MergeNeeds(needs, more []Need) []Need {
 	return merged
 }
 
-// deriveSteps returns the procedure of the request that a state with at opens. The state must have no errors.
+// deriveSteps generates the procedure that another office follows when it does the work of the given state. That office
+// works on a child case, called a request, and answers by choosing one of the state's transitions.
+//
+// The generated procedure has one state for each of the office's steps, and one final state for each possible answer.
+// The given state must have At set, and must have no errors.
 //
 //i18n:keep stored
 func (d *Definition) deriveSteps(state *StateDef) *Definition {
 	run := stepRun{parent: d, steps: state.Steps, answers: state.officeTransitions()}
-	// A state that lists no steps is one step for the office, which is named after the move that it ends with.
+	// If the state lists no steps, the office gets a single step, named after the first transition that it can choose.
 	if len(run.steps) == 0 {
 		onward := run.answers[0].Event
 		run.steps = []OfficeStepDef{{Name: onward, Title: d.eventTitle(onward), Duty: state.Duty}}
 	}
 
-	// nominalLimit takes the first of these that has a length, so a state without a time of its own falls back on the
-	// deadlines of its case. Periods are left out, because they are nobody's due date.
+	// The generated procedure needs a time limit, although the parent case chooses the real one when it sends the
+	// request. List the candidates for this placeholder: first the state's own limit, then the parent's deadlines.
+	// nominalLimit uses the first that states a duration.
 	budgets := []BudgetDef{state.Within}
 	for _, timer := range sortedByName(d.deadlines(), func(k TimerDef) string { return k.Name }) {
 		budgets = append(budgets, timer.Within)
 	}
 
-	// The texts of the state may speak for the asking case, as "Waiting for …" does, so a step's duty is preferred.
+	// Prefer the first step's duty for the title. The state's own texts may be worded for the parent case, as in
+	// "Waiting for …".
 	work := cmp.Or(state.Title, state.Duty)
 	if len(state.Steps) > 0 {
 		work = cmp.Or(state.Steps[0].Duty, work)
@@ -231,7 +263,11 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 	return d.deriveRequest(parts)
 }
 
-// outcomeOf returns how a request ends that chooses a move of its case. A return leaves the work undone.
+// outcomeOf returns the outcome for a child case that another office has finished. The office finishes by choosing a
+// transition of the parent case as its answer.
+//
+// If the answer sends the parent case back, the office has not done the work, and the outcome is Transferred. If the
+// answer can issue a refusal, the outcome is Refused. Otherwise it is Done.
 func outcomeOf(answer *TransitionDef) Outcome {
 	refuses := func(b BranchDef) bool { return slices.Contains(b.Issues, Refusal) }
 	switch {
@@ -243,8 +279,9 @@ func outcomeOf(answer *TransitionDef) Outcome {
 	return Done
 }
 
-// DropRepeatedTitles leaves the title of an event at only its first move, as the language requires. It does so for the
-// given events, or for all if events is nil.
+// DropRepeatedTitles modifies states so that only the first transition of each event keeps its title. Code that
+// generates a [Definition] needs this, because [Compile] rejects an event that is given a title twice. If events is not
+// nil, only the listed events are affected.
 func DropRepeatedTitles(states []StateDef, events []string) {
 	titled := map[string]bool{}
 	for _, state := range states {
@@ -259,14 +296,22 @@ func DropRepeatedTitles(states []StateDef, events []string) {
 	}
 }
 
-// stepRun is a run of steps on its way through the template.
+// stepRun holds what [Definition.deriveSteps] needs to generate the procedure of a request. A request is a child case
+// in which another office carries out a series of steps. That office answers by choosing one of the parent case's
+// transitions.
 type stepRun struct {
-	parent  *Definition
-	steps   []OfficeStepDef  // at least one
-	answers []*TransitionDef // the moves of the case that the office makes; ending the last step makes the first
+	parent *Definition
+	steps  []OfficeStepDef // never empty
+	// answers lists the transitions that the office can choose. The first is the normal answer, which the office gives
+	// by completing its last step.
+	answers []*TransitionDef
 }
 
-// state returns the state of step i.
+// state generates the state for step i of a request, which is a child case at another office. The state always has a
+// transition that completes the step.
+//
+// Until the office has made its decision, the state also has transitions for exceptions. The office can end the request
+// early, for example with a refusal, and a reviewer can send the work back.
 func (r *stepRun) state(i int) StateDef {
 	step := r.steps[i]
 	state := StateDef{
@@ -278,14 +323,15 @@ func (r *stepRun) state(i int) StateDef {
 		Transitions: []TransitionDef{r.forward(i)},
 	}
 
-	// Once an earlier step has decided, this one can only pass the work on, as when a clerk seals a decision.
+	// After the deciding step, the office can only pass the work on, as when a clerk stamps a signed decision.
 	isDecided := slices.ContainsFunc(r.steps[:i], func(earlier OfficeStepDef) bool { return earlier.Decides })
 	if isDecided {
 		return state
 	}
 
 	state.Transitions = append(state.Transitions, r.sendBack(i)...)
-	// The first answer is given by finishing the last step. Any other can be given here, and ends the request at once.
+	// The office gives its normal answer, r.answers[0], by completing the last step. Each other answer needs its own
+	// transition, which ends the request at once.
 	for _, answer := range r.answers[1:] {
 		state.Transitions = append(state.Transitions, TransitionDef{
 			Event: answer.Event,
@@ -297,7 +343,8 @@ func (r *stepRun) state(i int) StateDef {
 	return state
 }
 
-// owner returns the role of step i. One that the parent does not declare has the title of its rank.
+// owner returns the role that is responsible for step i of another office's work. A standard role such as "signer" need
+// not be declared in the procedure file. It then gets the built-in title from [Ranks], such as "Signatory".
 func (r *stepRun) owner(i int) Named {
 	name := cmp.Or(r.steps[i].Owner, RankOfficer)
 	if declared := findNamed(r.parent.Roles, name); declared != nil {
@@ -308,7 +355,9 @@ func (r *stepRun) owner(i int) Named {
 	return Named{Name: name, Title: findNamed(Ranks, rank).Title}
 }
 
-// rank returns the rank of the owner of step i. A role that is no rank counts as an officer.
+// rank returns the job function (one of [Ranks]) of the role that is responsible for step i. For example, the role
+// "head@kinh_te" is the head of the department kinh_te, so its rank is "head". A role that names no rank counts as
+// RankOfficer.
 func (r *stepRun) rank(i int) string {
 	if rank, _ := SplitRole(r.steps[i].Owner); IsRank(rank) {
 		return rank
@@ -316,10 +365,14 @@ func (r *stepRun) rank(i int) string {
 	return RankOfficer
 }
 
-// share returns the time of step i as a share of the request's limit. If the steps' times depend on conditions, each
-// condition has its own shares.
+// share returns the time allowed for step i of another office's work, as a fraction of the time for all steps. For
+// example, steps of 8 and 4 working hours get "8 of 12" and "4 of 12" working hours. If the office is later given only
+// 6 hours in total, these steps get 4 and 2 hours.
+//
+// The steps may have alternative limits, such as longer ones for remote districts. The result then has one fraction for
+// each alternative.
 func (r *stepRun) share(i int) BudgetDef {
-	if len(r.steps[i].Within.Limits) == 0 { // a step without a published time has what is left of the request's
+	if len(r.steps[i].Within.Limits) == 0 { // a step without a limit gets the request's remaining time
 		return BudgetDef{Limits: []LimitDef{{Limit: sla.Limit{IsRest: true}}}}
 	}
 
@@ -330,7 +383,8 @@ func (r *stepRun) share(i int) BudgetDef {
 			sum += step.minutes(column)
 		}
 
-		// A limit of one or two plain minutes rounds down to no office minute, and a share of 0 would be invalid.
+		// Three calendar minutes count as one working minute, so a very short limit can round down to 0. A share of 0
+		// is invalid, so give such a step the request's remaining time instead.
 		share := sla.Limit{IsRest: true}
 		if minutes := r.steps[i].minutes(column); minutes > 0 {
 			share = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, Of: sum}
@@ -340,8 +394,11 @@ func (r *stepRun) share(i int) BudgetDef {
 	return shares
 }
 
-// conditionsOf returns the guards of the first step that has a list of limits, or else one empty guard. All such steps
-// have the same guards; see checkStepLimits.
+// conditionsOf returns the conditions that select the time limits of another office's steps. A step may list
+// alternative limits, such as a longer one for remote districts. The result has one condition for each alternative, and
+// ends with "" for the default.
+//
+// All steps with alternatives must use the same conditions (see checkStepLimits), so only the first such step is read.
 func conditionsOf(steps []OfficeStepDef) []string {
 	for _, step := range steps {
 		if len(step.Within.Limits) > 1 {
@@ -351,13 +408,14 @@ func conditionsOf(steps []OfficeStepDef) []string {
 	return []string{""}
 }
 
-// conditions returns the guard of each of the step's limits.
+// conditions returns the source of the condition of each of the step's time limits, or "" for a limit without one.
 func (s *OfficeStepDef) conditions() []string {
 	return mapSlice(s.Within.Limits, func(l LimitDef) string { return l.When })
 }
 
-// minutes returns the step's published office minutes under the condition with an index, or 0 if it has no time. A
-// single limit applies under every condition.
+// minutes returns the step's time limit in working minutes, or 0 if the step has no limit. A step may list alternative
+// limits, such as a longer one for remote districts. The column parameter is an index into that list, and is ignored if
+// there is only one limit.
 func (s *OfficeStepDef) minutes(column int) int64 {
 	limits := s.Within.Limits
 	if len(limits) == 0 {
@@ -366,10 +424,14 @@ func (s *OfficeStepDef) minutes(column int) int64 {
 	return limits[min(column, len(limits)-1)].Limit.OfficeMinutes()
 }
 
-// maxButtonLength is the most characters of a step's title that also serve as the title of its move.
+// maxButtonLength is the length, in characters, of the longest step title that [ForwardTitle] uses as a button label.
 const maxButtonLength = 60
 
-// ForwardTitle returns the title of the move that ends a step, given the step's own title and its index.
+// ForwardTitle returns the label of the button that completes a step of a procedure. The label is normally the step's
+// title. If the Vietnamese title has more than 60 characters, which is too long for a button, the label is "Finish step
+// N" instead.
+//
+// The step parameter is the step's title, and i is its index, counted from 0.
 //
 //i18n:keep stored
 func ForwardTitle(step i18n.Text, i int) i18n.Text {
@@ -379,7 +441,11 @@ func ForwardTitle(step i18n.Text, i int) i18n.Text {
 	return step
 }
 
-// forward returns the move that ends step i. That of the last step makes the case's onward move.
+// forward generates the transition that completes step i of a request, which is a child case at another office. The
+// transition normally leads to the next step.
+//
+// Completing the last step ends the request, and makes the parent case take the transition r.answers[0]. The last step
+// therefore also asks for that transition's inputs, unless an earlier step has collected them.
 func (r *stepRun) forward(i int) TransitionDef {
 	step := r.steps[i]
 	transition := TransitionDef{Event: step.Name, Title: ForwardTitle(cmp.Or(step.Title, step.Duty), i), Needs: step.Needs}
@@ -400,16 +466,20 @@ func (r *stepRun) forward(i int) TransitionDef {
 	return transition
 }
 
-// isCollectedEarlier reports whether a step before the last satisfies a need of the case's onward move. A reason is
-// not kept from step to step.
+// isCollectedEarlier reports whether another office supplies the given input before its last step, so that the last
+// step need not ask for it again. A required input counts as supplied only if the earlier step requires it too. The
+// result is always false for the input "reason", because a reason is not kept from step to step.
 func (r *stepRun) isCollectedEarlier(need Need) bool {
 	satisfies := func(own Need) bool { return own.Name == need.Name && (need.Optional || !own.Optional) }
 	collects := func(step OfficeStepDef) bool { return slices.ContainsFunc(step.Needs, satisfies) }
 	return need.Name != NeedReason && slices.ContainsFunc(r.steps[:len(r.steps)-1], collects)
 }
 
-// sendBack returns the move with which a head or a signer at step i returns the work to the nearest earlier officer's
-// step, if there is one. Those two ranks review or sign what an officer has drafted, so no other has the move.
+// sendBack generates the transition that lets a reviewer in another office return a draft for correction. The
+// transition leads from step i to the nearest earlier step that belongs to an ordinary officer (RankOfficer).
+//
+// The result has at most one element. It is nil if there is no such earlier step, or if step i is not a review. Only
+// steps that belong to a head or a signer are reviews.
 //
 //i18n:keep stored
 func (r *stepRun) sendBack(i int) []TransitionDef {
@@ -417,7 +487,8 @@ func (r *stepRun) sendBack(i int) []TransitionDef {
 		return nil
 	}
 
-	// The request's events are named after the steps and the other answers, and this move must not clash with one.
+	// The request's other events are named after its steps and answers, so choose a name that clashes with none of
+	// them.
 	isTaken := func(event string) bool {
 		return slices.ContainsFunc(r.answers[1:], func(answer *TransitionDef) bool { return answer.Event == event }) ||
 			slices.ContainsFunc(r.steps, func(step OfficeStepDef) bool { return step.Name == event })

@@ -8,55 +8,68 @@ import (
 )
 
 const (
-	// opinionDocument is the written answer.
+	// opinionDocument is the name of the document that holds an office's written opinion.
 	opinionDocument = "opinion"
-	// agreedState is the final state of an opinion that agrees. No run of steps ends in a state of this name.
+	// agreedState is the final state of an opinion in which the office agreed. No other generated procedure has a final
+	// state of this name; [Machine.IsOpinion] relies on that.
 	agreedState = "agreed"
-	// silenceAgrees is the only value of the key silence.
+	// silenceAgrees is the only valid value of [Child.Silence]. It means that no answer within the time limit counts as
+	// agreement.
 	silenceAgrees = "agrees"
 )
 
 const (
-	// AdvisoryRequest is the child's part in the name of the procedure of an advisory opinion, which an officer asks of
-	// an office that the procedure does not name. No declared child can have this name, because of its hyphen.
+	// AdvisoryRequest is the name of the child case for an advisory opinion, in which an officer consults an office
+	// that the procedure does not name. The hyphen ensures that no declared child has the same name.
 	AdvisoryRequest = "advisory-opinion"
-	// Adviser is the role that gives an advisory opinion. No district binds it: the request names a unit.
+	// Adviser is the role that gives an advisory opinion. Districts do not assign this role to a unit, because the
+	// officer who asks chooses the unit.
 	Adviser = "adviser"
 )
 
-// IsOpinion reports whether the procedure is that of an opinion, declared or advisory.
+// IsOpinion reports whether m is the generated procedure for an opinion: a child case that asks another office to agree
+// or object. This includes advisory opinions; see [Machine.IsAdvisory].
 func (m *Machine) IsOpinion() bool {
 	agreed := m.State(agreedState)
 	return m.IsRequest() && agreed != nil && agreed.Final()
 }
 
-// IsOpinion reports whether the child is an opinion.
+// IsOpinion reports whether the child case asks another office to agree or object.
 func (c *Child) IsOpinion() bool { return c.IsRequest() && !c.IsSteps() }
 
-// IsAdvisory reports whether the procedure is that of an advisory opinion.
+// IsAdvisory reports whether m is the generated procedure for an advisory opinion, in which an officer consults an
+// office that the parent's procedure does not name.
 func (m *Machine) IsAdvisory() bool {
 	return strings.HasSuffix(m.Name, requestSeparator+AdvisoryRequest)
 }
 
-// Advisory returns the declaration of an advisory opinion, which gets all documents and values, and has neither an
-// office nor a limit. It is nil for a confidential procedure and for that of a request.
+// Advisory returns the declaration of the child case that asks for an advisory opinion. An officer uses such a child to
+// consult any office, even one that the procedure does not name. The child gets all of its parent's documents and
+// fields. Its At and Within are empty, because the office and the time limit are chosen each time.
+//
+// The result is nil if the procedure does not allow advisory opinions. They are not available in a confidential case,
+// or in a case that is itself a request from another office.
 func (m *Machine) Advisory() *Child {
 	if m.advisory == nil {
 		return nil
 	}
 
-	// Its opening takes each document and field of this procedure under the same name.
+	// The generated procedure accepts each of m's documents and fields under the same name.
 	with := mapSlice(m.advisory.Open.Needs, func(n Need) Pair { return Pair{To: n.Name, From: n.Name} })
 	return &Child{Name: AdvisoryRequest, Procedure: m.advisory.Name, With: with}
 }
 
-// takesAdvice reports whether a case of d may ask for an advisory opinion. The values of a confidential case must not
-// all leave its readers, and a request makes no requests of its own.
+// takesAdvice reports whether an officer may ask any office for an advisory opinion on a case of this procedure. A
+// confidential case does not allow that, because the office would receive all of its data.
+//
+// The result is also false for the generated procedure of a request, which is a child case at another office. Only
+// ordinary cases can ask for advice.
 func (d *Definition) takesAdvice() bool {
 	return !d.Confidential && !strings.Contains(d.Name, requestSeparator)
 }
 
-// deriveAdvisory returns the procedure of the advisory opinions that cases of d ask for.
+// deriveAdvisory generates the procedure for advisory opinions on the cases of d. An advisory opinion is a child case
+// in which an officer consults an office that d does not name. It gets all of its parent's documents and fields.
 //
 //i18n:keep stored
 func (d *Definition) deriveAdvisory() *Definition {
@@ -69,13 +82,14 @@ func (d *Definition) deriveAdvisory() *Definition {
 	return d.deriveRequest(parts)
 }
 
-// deriveOpinion returns the procedure of an opinion that d declares.
+// deriveOpinion generates the procedure for an opinion that d declares. An opinion is a child case that asks another
+// office, which child.At names, to agree or object.
 //
 //i18n:keep stored
 func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
 	office := d.OfficeTitle(child.At)
 	role := Named{Name: child.At, Title: office}
-	if d.isAtField(child.At) { // the field names only a district, whose own binding finds the officer
+	if d.isAtField(child.At) { // the case chooses a district to ask, and that district's officers answer
 		role.Name = RankOfficer
 	}
 
@@ -87,11 +101,14 @@ func (d *Definition) deriveOpinion(child *ChildDef) *Definition {
 	return d.deriveRequest(parts)
 }
 
-// opinionParts returns the parts of an opinion, except its title. It has one step, which role owns.
+// opinionParts returns the states and declarations for the generated procedure of an opinion, a child case that asks
+// another office to agree or object. The procedure has a single step, which the given role owns. The caller must set
+// the title.
 //
 //i18n:keep stored
 func opinionParts(child *ChildDef, role Named) requestParts {
-	// An advisory opinion is given all the documents of its case, one of which may have this name.
+	// Avoid a name clash: an advisory opinion gets all of its parent's documents, and one of them may be named
+	// "opinion".
 	answer := freeName(opinionDocument, func(name string) bool { return fillsName(child.With, name) })
 	written := Need{Name: answer, Optional: true}
 	within := nominalLimit(child.Within)
@@ -121,8 +138,8 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 		{Name: "objected", Title: i18n.Text{VI: "Không đồng ý", EN: "Objected"}, Outcome: Refused},
 	}
 
-	// Silence ends in a state of its own, so that it can be told from an agreement that somebody gave. Without the
-	// key silence, an unanswered opinion stays open past its limit.
+	// If the procedure says that silence means agreement, end the opinion automatically when its time limit expires.
+	// Use a separate final state, so that silence can be distinguished from an explicit agreement.
 	if child.Silence == silenceAgrees {
 		asked.Transitions = append(asked.Transitions, TransitionDef{
 			Event: "silence",
@@ -150,22 +167,24 @@ func opinionParts(child *ChildDef, role Named) requestParts {
 	}
 }
 
-// checkOpinion checks the declaration of a child without a procedure.
+// checkOpinion validates the declaration of an opinion, and records any errors under path. An opinion is a child case
+// that names no procedure, and instead asks another office to agree or object.
 func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	switch {
 	case c.isMissing(path+".at", child.At != "") || c.isMissing(path+".within", child.Within.isSet()):
 		c.addError("C34 incomplete", path)
-	case len(child.Returns) > 0: // the template has no fields of its own to return
+	case len(child.Returns) > 0: // an opinion has no fields of its own to return
 		c.addError("C34 opinion", path+".returns")
-	case !child.asksLike(c.def.child(child.Name)): // the procedure is derived from the first declaration
+	// The procedure is generated from the first declaration with this name, so the others must match it.
+	case !child.asksLike(c.def.child(child.Name)):
 		c.addError("C34 differs", path, child.Name)
 	}
 
-	// The switch above has reported a missing at, and the parser an unreadable one.
+	// If At is empty, the switch above or the parser has already reported that.
 	if child.At != "" {
 		c.checkOfficeName(path+".at", child.At)
 	}
-	// Unlike a waiting state, an opinion cannot give a reason instead of a limit.
+	// A waiting state may explain in words why it has no time limit, but an opinion must have a real limit.
 	if child.Within.isSet() && len(child.Within.Limits) == 0 {
 		c.addError("C04", path+".within", "within", wantLimit)
 	}
@@ -174,13 +193,16 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 		checkOneOf(c, path+".silence", child.Silence, []string{silenceAgrees})
 	}
 
-	// Each pair declares a name in the derived procedure, so the rules for names apply to it.
+	// child.With lists the documents and fields that the other office receives. Each pair gives an item's name in this
+	// procedure (From) and in the opinion's generated procedure (To). To is a new declaration, so validate it like any
+	// other name.
 	for i, pair := range child.With {
 		at := path + ".with." + pair.To
 		c.checkSlug(at, pair.To, "_")
 		c.checkNeed(at, pair.From)
 
-		// The template has a document named opinion, and the engine gives the keys of an input a meaning of their own.
+		// The generated procedure already has a document named "opinion", and the names of built-in inputs are reserved
+		// too.
 		switch {
 		case pair.To == opinionDocument || IsReservedKey(pair.To):
 			c.addError("C10 reserved", at)
@@ -190,7 +212,11 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	}
 }
 
-// asksLike reports whether two declarations of an opinion ask the same of the same office. Their guards may differ.
+// asksLike reports whether two declarations ask for the same opinion: from the same office, on the same terms and with
+// the same data. Their When conditions may differ.
+//
+// Several states may ask for an opinion under one name. They share one generated procedure, so their declarations must
+// match.
 func (o *ChildDef) asksLike(other *ChildDef) bool {
 	isSameLimit := func(a, b LimitDef) bool {
 		return a.When == b.When && normaliseLimit(a.Limit) == normaliseLimit(b.Limit)
@@ -201,8 +227,9 @@ func (o *ChildDef) asksLike(other *ChildDef) bool {
 		slices.Equal(sortedPairs(o.With), sortedPairs(other.With))
 }
 
-// checkOpinionGuards warns about an opinion whose guard reads visits (C61). Such a guard is meant to spare the office
-// a second round, which the engine does by itself. It would also let the opinion cease to be required.
+// checkOpinionGuards warns (C61) if the condition for asking another office's opinion counts state visits, as in
+// "visits.sign == 1". Authors write that to avoid asking the office twice, but the engine already avoids needless
+// repeats. Such a condition also becomes false on a second visit, so the opinion would stop being required.
 func (c *compiler) checkOpinionGuards() {
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {

@@ -2,8 +2,8 @@ package procedure
 
 import "slices"
 
-// LeadsTo reports whether a case can get from its opening to a state by making only the moves that
-// mayMake accepts. Guards are ignored.
+// LeadsTo reports whether a new case can reach the named state using only the transitions for which mayMake returns
+// true. The transition that opens the case is always allowed. The transitions' conditions are ignored.
 func (m *Machine) LeadsTo(state string, mayMake func(from *State, transition *Transition) bool) bool {
 	g := newGraph(m)
 	isAllowed := func(e edge) bool { return mayMake(g.states[e.from], e.transition) }
@@ -13,8 +13,9 @@ func (m *Machine) LeadsTo(state string, mayMake func(from *State, transition *Tr
 	return target >= 0 && reached[target]
 }
 
-// Ahead returns the states that a case can reach from the given state, including that state, by
-// making only the moves that mayMake accepts and without being sent back. Guards are ignored.
+// Ahead returns the named state and all states that a case can reach from there without being sent back. It follows
+// only the transitions for which mayMake returns true, and ignores their conditions. The result is sorted by name, and
+// is nil if there is no such state.
 func (m *Machine) Ahead(state string, mayMake func(from *State, transition *Transition) bool) (ahead []*State) {
 	start := slices.Index(m.States, m.State(state))
 	if start < 0 {
@@ -31,9 +32,14 @@ func (m *Machine) Ahead(state string, mayMake func(from *State, transition *Tran
 	return ahead
 }
 
-// IsOnward reports whether a branch of a move takes a case towards its result or, if the case is on the way to a
-// refusal already, towards that. Staying, sending the case back and asking for documents are not onward. from is the
-// state of the case, or nil for the opening. Guards are ignored.
+// IsOnward reports whether the given branch of a transition moves a case forward. The from parameter is the case's
+// current state, or nil if the case is being opened. Conditions are ignored.
+//
+// While the application can still be granted (see [Machine.LeadsToResult]), a branch moves forward if it keeps that
+// possible. Once the application can no longer be granted, a branch moves forward if it leads to a non-final state or
+// ends the case as refused.
+//
+// A branch never moves forward if it stays in the state, sends the case back or asks for missing documents.
 func (m *Machine) IsOnward(from *State, transition *Transition, b *Branch) bool {
 	to := m.State(b.To)
 	if to == nil || b.SendsBack || asksForDocuments(transition, b) {
@@ -47,20 +53,25 @@ func (m *Machine) IsOnward(from *State, transition *Transition, b *Branch) bool 
 	return m.LeadsToResult(to.Name)
 }
 
-// asksForDocuments reports whether a branch of a move is a request for documents.
+// asksForDocuments reports whether taking branch b of the transition asks the applicant for missing documents. That is
+// so if it takes a list of missing documents as input, or issues a [SupplementRequest].
 func asksForDocuments(transition *Transition, b *Branch) bool {
 	isLacks := func(n Need) bool { return n.Name == NeedLacks }
 	return slices.ContainsFunc(transition.Needs, isLacks) || slices.ContainsFunc(b.Needs, isLacks) ||
 		slices.Contains(transition.Issues, SupplementRequest) || slices.Contains(b.Issues, SupplementRequest)
 }
 
-// LeadsToResult reports whether a case in a state can get its result without being sent back. Guards are ignored.
+// LeadsToResult reports whether a case in the named state can reach the outcome [Done] without being sent back. The
+// transitions' conditions are ignored.
 func (m *Machine) LeadsToResult(state string) bool {
 	return m.leadsToResult(m.State(state), map[string]bool{})
 }
 
-// leadsToResult searches from state. seen holds the states that were tried. Every list of options needs the answer,
-// so the search does not build the graph as Ahead does.
+// leadsToResult reports whether a case in the given state can reach the outcome Done without being sent back. It
+// searches depth first, and records the visited states in seen.
+//
+// Unlike [Machine.Ahead], it avoids building a graph, because it runs whenever the available actions of a case are
+// listed.
 func (m *Machine) leadsToResult(state *State, seen map[string]bool) bool {
 	if state == nil || seen[state.Name] {
 		return false
@@ -80,8 +91,10 @@ func (m *Machine) leadsToResult(state *State, seen map[string]bool) bool {
 	return false
 }
 
-// Assumes returns the fields and documents that every path to a state provides, and that a
-// condition, a limit or a child case relies on. They are sorted.
+// Assumes returns the sorted names of the fields and documents that a case in the named state is expected to have. A
+// name is included if every path to the state provides it, and a condition, a time limit or a child case uses it.
+//
+// Before a case is migrated to this version of the procedure, the engine checks that the case has all of them.
 func (m *Machine) Assumes(state string) []string {
 	s := slices.Index(m.States, m.State(state))
 	if s < 0 {
@@ -94,7 +107,7 @@ func (m *Machine) Assumes(state string) []string {
 	return slices.Compact(names)
 }
 
-// passesToChild reports whether some state gives the field or document with this name to a child case.
+// passesToChild reports whether any state explicitly passes the named field or document to a child case.
 func (m *Machine) passesToChild(name string) bool {
 	for _, state := range m.States {
 		if slices.ContainsFunc(state.Opens, func(child Child) bool { return child.isGiven(name) }) {
@@ -104,12 +117,13 @@ func (m *Machine) passesToChild(name string) bool {
 	return false
 }
 
-// Separates reports whether whoever made an event is barred from some move (not_by).
+// Separates reports whether the event is subject to separation of duties: whoever makes the event is barred from making
+// some transition. See [Transition.NotBy].
 func (m *Machine) Separates(event string) bool {
 	return slices.ContainsFunc(m.arcs(), func(t arc) bool { return slices.Contains(t.transition.NotBy, event) })
 }
 
-// Equal reports whether two allowances have the same limits under the same conditions.
+// Equal reports whether two time budgets have the same limits under the same conditions. It ignores Reason.
 func (a Budget) Equal(o Budget) bool {
 	return slices.EqualFunc(a.Limits, o.Limits, func(x, y GuardedLimit) bool {
 		return x.Limit == y.Limit && x.When.source() == y.When.source()

@@ -5,14 +5,16 @@ import (
 	"strings"
 )
 
-// A field's pattern is matched twice: by the engine, in Go, and by the validator of a portal, in JavaScript with the
-// flag u. This file keeps to the syntax that the two share, and makes them agree on its meaning.
+// A text field can have a pattern, a regular expression that its value must match. The engine checks the pattern in Go.
+// A web portal may also check it in JavaScript, with the flag u. This file accepts only the syntax that both languages
+// share, and makes Go interpret that syntax as JavaScript does.
 
-// maxPattern is the most characters of a pattern.
+// maxPattern is the maximum length of a field's regular expression, in characters.
 const maxPattern = 400
 
-// The grammar of a pattern. It leaves out what only one language reads, such as (?i), \pL and a lone {, and what they
-// read differently, such as [[:alpha:]], []a] and a{01}.
+// The grammar of the regular expressions that a procedure may use to validate a field. These expressions must work in
+// both Go and JavaScript. The grammar therefore omits syntax that only one language accepts, such as (?i), \pL and a
+// lone {. It also omits syntax that the two languages interpret differently, such as [[:alpha:]], []a] and a{01}.
 const (
 	escapedChar = `\\[\^$\\.*+?()\[\]{}|/tnrfv]|\\x[0-9a-fA-F]{2}`
 	escapedSet  = `\\[dDwWsS]|\\[pP]\{(?:L[ultmo]?|M[nce]?|N[dlo]?|P[cdseifo]?|S[mcko]?|Z[slp]?)\}`
@@ -28,11 +30,13 @@ const (
 	unrepeatable = `\(\?:|[(|^$]|\\[bB]`
 )
 
-// patternToken matches the first token of a pattern, with its quantifier.
+// patternToken matches the first token of a regular expression, including any quantifier. For example, it matches
+// `[0-9]+` in `[0-9]+x`.
 var patternToken = regexp.MustCompile(`^(?:` + repeatable + `(?:` + quantifier + `)?|` + unrepeatable + `)`)
 
-// The characters that JavaScript means by \s and by \S, as the contents of a class, and by a dot. Go knows only ASCII
-// spaces, and one line break.
+// JavaScript's definitions of \s, \S and the dot, written in Go's syntax. They are needed because Go's \s matches only
+// ASCII spaces, and Go's dot excludes only \n. The constants spaces and nonSpaces are the contents of a character
+// class, without the brackets.
 const (
 	spaces = `\t-\r \xa0\x{1680}\x{2000}-\x{200a}\x{2028}\x{2029}\x{202f}\x{205f}\x{3000}\x{feff}`
 
@@ -42,7 +46,9 @@ const (
 	anyInLine = `[^\n\r\x{2028}\x{2029}]`
 )
 
-// These give a token JavaScript's meaning. An escaped backslash is listed so that \\s is left alone.
+// These replacers rewrite one token of a regular expression so that Go matches the same characters as JavaScript.
+// translateClass is for a character class in brackets, and translateOther is for all other tokens. Both map an escaped
+// backslash to itself, so that \\s is not mistaken for \s.
 var (
 	translateClass = strings.NewReplacer(`\\`, `\\`, `\s`, spaces, `\S`, nonSpaces)
 	translateOther = strings.NewReplacer(
@@ -50,7 +56,8 @@ var (
 	)
 )
 
-// AnchoredPattern returns the pattern as a JSON Schema needs it to match the whole text, or "" if there is none.
+// AnchoredPattern returns the field's regular expression wrapped in ^(?: and )$, or "" if the field has no pattern. Use
+// it in a JSON Schema, where a pattern without anchors would accept a partial match.
 func (f *Field) AnchoredPattern() string {
 	if f.Pattern == "" {
 		return ""
@@ -60,18 +67,22 @@ func (f *Field) AnchoredPattern() string {
 
 func anchored(pattern string) string { return "^(?:" + pattern + ")$" }
 
-// compilePattern compiles a pattern so that it matches whole texts. If the pattern is not in the syntax that Go and
-// JavaScript share, it returns nil and the text to quote: the rest from the first bad token on, or the whole pattern.
+// compilePattern compiles the regular expression that validates a text field. The compiled expression matches only
+// whole strings.
+//
+// Web portals check the same pattern in JavaScript, so the pattern may use only syntax that Go and JavaScript share.
+// For any other pattern, compiled is nil and faulty is the text to quote in the error message. That text starts at the
+// first unsupported token, or is the whole pattern if Go cannot compile it.
 func compilePattern(pattern string) (compiled *regexp.Regexp, faulty string) {
 	var translated strings.Builder
 	for rest := pattern; rest != ""; {
 		token := patternToken.FindString(rest)
 		switch {
-		// No token matches what the grammar leaves out. JavaScript reads [^] as any character, whereas Go would read on
-		// to the next ].
+		// An empty token means unsupported syntax. Reject [^] too: JavaScript reads it as any character, but Go would
+		// continue the class up to the next ].
 		case token == "" || strings.HasPrefix(token, "[^]"):
 			return nil, rest
-		case token[0] == '[': // within a class, a dot is literal, and the characters of \s need no brackets
+		case token[0] == '[': // in a character class, a dot is literal, and the expansion of \s needs no brackets
 			translated.WriteString(translateClass.Replace(token))
 		default:
 			translated.WriteString(translateOther.Replace(token))
@@ -79,7 +90,8 @@ func compilePattern(pattern string) (compiled *regexp.Regexp, faulty string) {
 		rest = rest[len(token):]
 	}
 
-	// The pattern is first compiled alone, because the anchoring group would balance one such as a)(b.
+	// Compile the pattern without anchors first, because the group that anchored adds would make an unbalanced pattern
+	// such as a)(b valid.
 	if _, err := regexp.Compile(pattern); err != nil {
 		return nil, pattern
 	}
@@ -90,7 +102,8 @@ func compilePattern(pattern string) (compiled *regexp.Regexp, faulty string) {
 	return compiled, ""
 }
 
-// matchesPattern reports whether a whole text matches a pattern. Nothing matches an invalid one.
+// matchesPattern reports whether the whole text matches the regular expression. It returns false if the pattern is
+// invalid.
 func matchesPattern(pattern, text string) bool {
 	compiled, _ := compilePattern(pattern)
 	return compiled != nil && compiled.MatchString(text)

@@ -6,16 +6,22 @@ import (
 	"strings"
 )
 
-// visitsOfState matches the count of a state's visits in the source of a guard.
+// visitsOfState matches an expression such as visits.review in a guard (a condition on a transition). That expression
+// counts how often the case has entered the state.
 var visitsOfState = regexp.MustCompile(`\bvisits\.\w+`)
 
-// WithStatesRenamed returns a copy of m in which each state has the name that rename gives it. No two states may get
-// the same name. The copy is for comparing m with another version: it keeps the rules hash of m, and cannot run a case.
-// The guards of moves use the new names too, because a migration compares them with those of the other version. It
-// does not compare the guards of limits and of children, which keep the old names.
+// WithStatesRenamed returns a copy of the procedure with its states renamed. The rename function maps each old name to
+// a new name, and must not give two states the same name.
+//
+// It is used when a case migrates to a new version of its procedure, so that the two versions can be compared even if
+// state names have changed. The copy is only for that comparison: it keeps the original's rules hash, and cannot run a
+// case.
+//
+// State names are also replaced in the guards (conditions) of transitions. The guards of time limits and child cases
+// keep the old names, because a migration does not compare them.
 func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	renamed := *m
-	renamed.fsms = nil // they know only the old names
+	renamed.fsms = nil // the compiled state machines still use the old names
 	renamed.Open = m.Open.withStatesRenamed(rename)
 
 	renamed.states = map[string]*State{}
@@ -24,7 +30,8 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 		state.Name = rename(old.Name)
 		state.Transitions = mapSlice(old.Transitions, func(transition *Transition) *Transition { return transition.withStatesRenamed(rename) })
 		state.Opens = mapSlice(old.Opens, func(child Child) Child {
-			if child.IsSteps() { // a run of steps is named after its state; any other child has a name of its own
+			// A request for another office's steps is named after its state. Other children have their own names.
+			if child.IsSteps() {
 				child.Name = state.Name
 			}
 			return child
@@ -33,7 +40,7 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 		return &state
 	})
 
-	// A migration compares these sets in order, and the new names may sort differently.
+	// Sort the renamed states again, because a migration compares these lists element by element.
 	renameSet := func(states []string) []string { return slices.Sorted(slices.Values(mapSlice(states, rename))) }
 	renamed.Timers = mapSlice(m.Timers, func(old *Timer) *Timer {
 		timer := *old
@@ -45,7 +52,8 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	return &renamed
 }
 
-// withStatesRenamed returns a copy of the move whose destinations and guards use the new names.
+// withStatesRenamed returns a copy of the transition with rename applied to each state name in its destinations and its
+// guards (conditions).
 func (m *Transition) withStatesRenamed(rename func(string) string) *Transition {
 	renamed := *m
 	renamed.When = m.When.withStatesRenamed(rename)
@@ -57,8 +65,9 @@ func (m *Transition) withStatesRenamed(rename func(string) string) *Transition {
 	return &renamed
 }
 
-// withStatesRenamed returns a guard whose source uses the new names, or nil for a nil guard. The result is not
-// compiled, so it cannot be evaluated.
+// withStatesRenamed returns a copy of the guard expression with rename applied to its state names. For example,
+// "visits.old > 1" becomes "visits.new > 1". The copy is not compiled, so it cannot be evaluated. A nil guard yields
+// nil.
 func (g *Guard) withStatesRenamed(rename func(string) string) *Guard {
 	if g == nil {
 		return nil

@@ -9,21 +9,26 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Whatever another office does for a case is a request: a child case whose procedure is not written, but derived from
-// the case's own. This file has what all requests share. An opinion (opinion.go) is a request with one step and two
-// answers. A run of steps (office.go) is a request whose answers are the next moves of its case.
+// A request is a child case in which another office does work for a parent case. Nobody writes a file for a request's
+// procedure. The compiler generates that procedure from the parent's definition, by filling in a template.
+//
+// There are two kinds of request. An opinion (opinion.go) has one step, in which the office agrees or objects. A run of
+// steps (office.go) has one or more steps, and its outcome selects the parent's next transition. This file has the code
+// that both kinds share.
 
 const (
-	// opinionTemplate and stepsTemplate name the two ways in which the template is filled in. Cases are pinned to what
-	// they yield, so their rules and their texts must never change. A change needs a new number.
+	// opinionTemplate and stepsTemplate identify the templates that generate the procedures of the two kinds of
+	// request. Existing cases depend on the generated rules and texts, so a template's output must never change. A
+	// changed template needs a new number.
 	opinionTemplate = "opinion-1"
 	stepsTemplate   = "steps-1"
-	// requestSeparator stands between the parent's name and the child's in the name of a derived procedure.
+	// requestSeparator separates the two parts of a generated procedure's name, as in "permit--fire_police".
 	requestSeparator = "--"
 )
 
-// SplitRequest splits the name of a request's procedure, PARENT--NAME, into the parent's procedure and the name
-// of the child. Any other name is returned as it is, with an empty child.
+// SplitRequest splits the procedure name of a request (a child case that asks another office for work) into the
+// parent's procedure name and the request's own name. For example, "permit--fire_police" yields "permit" and
+// "fire_police". For an ordinary procedure, parent is the whole name and child is "".
 func SplitRequest(name string) (parent, child string) {
 	parent, child, _ = strings.Cut(name, requestSeparator)
 	return parent, child
@@ -31,14 +36,16 @@ func SplitRequest(name string) (parent, child string) {
 
 func requestName(parent, child string) string { return parent + requestSeparator + child }
 
-// IsRequest reports whether the procedure was derived from another, for an opinion or a run of steps.
+// IsRequest reports whether the procedure was generated for a request. A request is a child case that asks another
+// office to give an opinion or to carry out some steps.
 func (m *Machine) IsRequest() bool { return strings.Contains(m.Name, requestSeparator) }
 
-// IsRequest reports whether the child's procedure is derived and not written.
+// IsRequest reports whether the child case is a request to another office. A request's procedure is generated from the
+// parent's procedure, whereas any other child's procedure has its own file.
 func (c *Child) IsRequest() bool { return strings.Contains(c.Procedure, requestSeparator) }
 
-// Request returns the derived procedure of the child with a name, which may be [AdvisoryRequest]. It returns nil if
-// there is no such request.
+// Request returns the generated procedure of the named request, or nil if there is no such request. A request is a
+// child case that asks another office for work. The name is either that of a declared request or [AdvisoryRequest].
 func (m *Machine) Request(child string) *Machine {
 	if child == AdvisoryRequest {
 		return m.advisory
@@ -52,7 +59,8 @@ func (m *Machine) Request(child string) *Machine {
 	return nil
 }
 
-// Request returns the definition of the procedure that [Machine.Request] returns, or nil.
+// Request generates the definition of the procedure for the named request (a child case that asks another office for
+// work). It returns nil if there is no such request. [Machine.Request] returns the same procedure in compiled form.
 func (d *Definition) Request(child string) *Definition {
 	if child == AdvisoryRequest && d.takesAdvice() {
 		return d.deriveAdvisory()
@@ -66,7 +74,7 @@ func (d *Definition) Request(child string) *Definition {
 	return nil
 }
 
-// child returns the first declaration under opens of the child with a name, or nil.
+// child returns the first declaration of the named child case in any state, or nil if no state opens such a child.
 func (d *Definition) child(name string) *ChildDef {
 	for i := range d.States {
 		if o := find(d.States[i].Opens, func(o ChildDef) bool { return o.Name == name }); o != nil {
@@ -76,7 +84,9 @@ func (d *Definition) child(name string) *ChildDef {
 	return nil
 }
 
-// definitionOf returns the definition of a child, derived or written. It returns nil if lookup does not know it.
+// definitionOf returns the definition of the procedure that a child case runs. A child that names no procedure asks
+// another office for an opinion, and its definition is generated. For any other child, definitionOf returns the result
+// of lookup, which is nil for an unknown procedure.
 func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) *Definition {
 	if o.Procedure == "" {
 		return d.deriveOpinion(o)
@@ -84,22 +94,28 @@ func (d *Definition) definitionOf(o *ChildDef, lookup func(string) *Definition) 
 	return lookup(o.Procedure)
 }
 
-// requestParts is what differs between the procedures of requests.
+// requestParts is the input to [Definition.deriveRequest], which generates the procedure for a request. A request is a
+// child case in which another office does work for a parent case.
 type requestParts struct {
-	name        string     // of the child
-	title       i18n.Text  // of the procedure
-	openTitle   i18n.Text  // of its opening
-	recallTitle i18n.Text  // of the move with which its case ends it
-	within      sla.Limit  // the nominal limit of its timer
-	roles       []Named    // the owners of its steps
-	documents   []Document // those that it has besides what the case passes
-	with        []Pair     // what the case passes
-	steps       []StateDef // the open states, with all their moves but the recall; a request begins in the first
-	ends        []StateDef // the final states, but for that of the recall
+	name        string     // the request's name within the parent's procedure
+	title       i18n.Text  // the title of the generated procedure
+	openTitle   i18n.Text  // the title of the transition that opens the request
+	recallTitle i18n.Text  // the title of the transition by which the parent cancels the request
+	within      sla.Limit  // the timer's placeholder limit; see nominalLimit
+	roles       []Named    // the roles that own the steps
+	documents   []Document // the request's own documents, besides any from the parent
+	with        []Pair     // the fields and documents that the parent passes to the request
+	// the non-final states, starting with the initial state; addRecall adds the cancelling transition
+	steps []StateDef
+	ends  []StateDef // the final states; addRecall adds one more for a cancelled request
 }
 
-// deriveRequest returns the procedure of a request of d, by filling in the template. The dates of the parent's rules
-// are left out, because they concern when an application is received, not when another office is asked.
+// deriveRequest generates the procedure for a request, which is a child case in which another office does work for its
+// parent. The receiver is the parent's procedure, and the parts parameter supplies the office's states. deriveRequest
+// adds what every request has: a timer, and a transition that lets the parent cancel the request.
+//
+// The request inherits the parent's legal sources, but not their validity dates. Those dates restrict when an
+// application is received, not when another office is asked.
 func (d *Definition) deriveRequest(parts requestParts) *Definition {
 	request := &Definition{
 		Language: d.Language,
@@ -127,22 +143,22 @@ func (d *Definition) deriveRequest(parts requestParts) *Definition {
 	request.addRecall(parts.recallTitle)
 	request.addAnswerTimer(parts.within)
 
-	// The statuses are codes of Viet Nam's national portal. A parent that gives its own states none has no use for
-	// them in its requests.
+	// The statuses are codes for Viet Nam's national portal. Add them only if the parent uses them too.
 	if slices.ContainsFunc(d.States, func(s StateDef) bool { return s.NationalStatus != 0 }) {
 		request.addNationalStatuses()
 	}
 	return request
 }
 
-// declarePassed declares a document or field that the parent passes to a request. The opening does not require it,
-// so a value that the parent lacks cannot keep the office from being asked.
+// declarePassed adds a field or document from the parent procedure to d, the procedure of a request to another office.
+// pair.From is the item's name in the parent, and pair.To is its name in the request. The item is optional when the
+// request opens, so that a missing value cannot prevent the office from being asked.
 func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 	if field := parent.field(pair.From); field != nil {
-		// The field keeps its limits, because the other office may change the value and return it to the parent.
+		// Keep the field's validation rules, because the other office may change the value and return it to the parent.
 		passed := *field
 		passed.Name = pair.To
-		passed.By = "" // that office may fill whatever its steps need
+		passed.By = "" // let the other office fill in any field that its steps need
 		passed.Search = false
 		d.Data = append(d.Data, passed)
 	}
@@ -153,8 +169,9 @@ func (d *Definition) declarePassed(parent *Definition, pair Pair) {
 	d.Open.Needs = append(d.Open.Needs, Need{Name: pair.To, Optional: true})
 }
 
-// addRecall gives each step of a request the move that is made for the parent case, as when that ends or replaces the
-// request with a new one.
+// addRecall lets a parent case cancel a request that it has sent to another office. This happens, for example, when the
+// parent ends or replaces the request. The receiver is the request's procedure. It gets a final state "recalled", and a
+// transition to that state from every non-final state.
 //
 //i18n:keep stored
 func (d *Definition) addRecall(title i18n.Text) {
@@ -167,7 +184,7 @@ func (d *Definition) addRecall(title i18n.Text) {
 	for i := range d.States {
 		if step := &d.States[i]; step.Outcome == "" {
 			step.Transitions = append(step.Transitions, recall)
-			recall.Title = i18n.Text{} // an event has its title at only one of its moves
+			recall.Title = i18n.Text{} // only one transition of an event may declare the title
 		}
 	}
 
@@ -175,7 +192,8 @@ func (d *Definition) addRecall(title i18n.Text) {
 	d.States = append(d.States, end)
 }
 
-// addAnswerTimer gives a request its only timer.
+// addAnswerTimer sets the only timer of d, the procedure of a request to another office. The timer limits how long the
+// office may take to answer. Where the limit allows it, the timer warns when 75% of the time has passed.
 //
 //i18n:keep stored
 func (d *Definition) addAnswerTimer(within sla.Limit) {
@@ -185,14 +203,15 @@ func (d *Definition) addAnswerTimer(within sla.Limit) {
 		Basis:  d.Legal.Basis,
 		Within: BudgetDef{Limits: []LimitDef{{Limit: within}}},
 	}
-	// No percentage can be taken of a limit such as "same day" or one in months, so that gets no warning.
+	// A limit such as "same day" or "1 month" does not support percentages, so it gets no warning.
 	if allowsPercent(timer.Within.Limits) {
 		timer.WarnAt = []sla.Warning{{Percent: 75}}
 	}
 	d.Timers = []TimerDef{timer}
 }
 
-// addNationalStatuses gives each state of a request its status on the national portal.
+// addNationalStatuses gives each state of a generated procedure the status code that Viet Nam's national portal shows
+// for a case in that state.
 func (d *Definition) addNationalStatuses() {
 	const beingHandled, handlingStopped, handedOver = 4, 8, 10
 
@@ -208,13 +227,17 @@ func (d *Definition) addNationalStatuses() {
 	}
 }
 
-// nominalLimit returns the limit that the procedure of a request declares. The case chooses the real one when it asks,
-// and the request's opening records that. The nominal limit is the default of the first allowance whose default has a
-// length of its own, or else one working day.
+// nominalLimit returns a placeholder time limit for the generated procedure of a request, which is a child case at
+// another office. The parent case chooses the real limit when it sends the request, and the request's journal records
+// that limit.
+//
+// The placeholder comes from the first budget whose default limit (the last in its list) states a duration. If there is
+// no such budget, the placeholder is one working day.
 func nominalLimit(budgets ...BudgetDef) sla.Limit {
 	for _, budget := range budgets {
 		if count := len(budget.Limits); count > 0 {
-			// This takes the published time of a share, and is zero for an until and for the rest of the total.
+			// For "8 of 40 working hours", length is 8 working hours. It is zero for "until FIELD" and "rest of the
+			// total".
 			if length := budget.Limits[count-1].Limit.Limit; length != (calendar.Limit{}) {
 				return sla.Limit{Limit: length}
 			}
@@ -223,14 +246,16 @@ func nominalLimit(budgets ...BudgetDef) sla.Limit {
 	return sla.Limit{Limit: calendar.Limit{N: 1, Unit: calendar.WorkingDay}}
 }
 
-// everything returns the pairs that pass each document and field of d under its own name.
+// everything returns a [Child.With] list that gives a child case all of its parent's documents and fields, under the
+// same names.
 func (d *Definition) everything() []Pair {
 	documents := mapSlice(d.Documents, func(doc Document) Pair { return Pair{To: doc.Name, From: doc.Name} })
 	fields := mapSlice(d.Data, func(field Field) Pair { return Pair{To: field.Name, From: field.Name} })
 	return slices.Concat(documents, fields)
 }
 
-// freeName returns a name for something that the template adds. That is name, with a suffix if it is taken.
+// freeName returns name, with "_2" appended as often as necessary until isTaken returns false. It keeps generated names
+// from clashing with names that the procedure's author chose.
 func freeName(name string, isTaken func(string) bool) string {
 	for isTaken(name) {
 		name += "_2"
@@ -238,46 +263,52 @@ func freeName(name string, isTaken func(string) bool) string {
 	return name
 }
 
-// buildRequests compiles the derived procedures of a definition that has no errors. checkOpinion and checkOffice should
-// have found whatever could be wrong with them; anything else is reported at the declaration.
+// buildRequests generates and compiles a procedure for each request that a case can send to another office, and stores
+// the results in c.m. The parent's definition must have no errors.
+//
+// checkOpinion and checkOffice should already have caught any invalid request. If a generated procedure still fails to
+// compile, its errors are reported where the parent declares the request.
 func (c *compiler) buildRequests() {
 	for _, state := range c.m.States {
 		for _, child := range state.Opens {
-			// A written child is compiled from its own file. Several states may ask for the same opinion, and share
-			// its procedure.
+			// Skip children that have their own procedure file. Also skip a request that is already compiled, because
+			// several states may ask for the same opinion.
 			if !child.IsRequest() || c.m.Request(child.Name) != nil {
 				continue
 			}
 
 			request, errors := compileRequest(c.def.Request(child.Name))
-			// The paths of a derived procedure are in no file, so the author is pointed at the declaration.
+			// A generated procedure has no file, so point the author at the request's declaration.
 			for _, diag := range errors {
 				diag.Path = child.path(state)
 				c.add(diag)
 			}
-			if request != nil { // nil after an error, which fails the parent too
+			if request != nil { // nil after an error, which also fails the parent's compilation
 				c.m.Requests = append(c.m.Requests, request)
 			}
 		}
 	}
 	c.m.Requests = sortedByName(c.m.Requests, func(m *Machine) string { return m.Name })
 
-	// A confidential procedure, and that of a request, cannot ask for an advisory opinion.
+	// An advisory opinion is a request to an office that the procedure does not name. Confidential cases and requests
+	// cannot ask for one.
 	if c.def.takesAdvice() {
-		// Its procedure has only the template's rules and declarations that were checked here, so no error is expected.
-		// After one, advisory would stay nil, and the parent would compile without it.
+		// Ignore the errors: the generated procedure consists of fixed states and of the parent's declarations, which
+		// have already been checked. If it did fail to compile, the parent would just offer no advisory opinions.
 		c.m.advisory, _ = compileRequest(c.def.deriveAdvisory())
 	}
 }
 
-// compileRequest compiles a derived definition. It returns no warnings, because nobody can edit the template.
+// compileRequest compiles the generated procedure of a request to another office. It returns only errors and drops
+// warnings, because a procedure's author cannot edit the generated definition.
 func compileRequest(def *Definition) (*Machine, []Diagnostic) {
 	derived := &compiler{def: def, children: func(string) *Definition { return nil }, isDerived: true}
 	machine, diags := derived.compile()
 	return machine, slices.DeleteFunc(diags, func(f Diagnostic) bool { return f.Warning })
 }
 
-// path returns where the file declares a child of a state.
+// path returns the YAML path at which the state declares the child case, such as "states.review.opens.fire_police". It
+// is used to position diagnostics.
 func (c *Child) path(state *State) string {
 	if c.IsSteps() {
 		return "states." + state.Name + ".steps"

@@ -8,16 +8,19 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// The ranks that people have. A role written rank@body, such as head@kinh_te, belongs to the people of that rank
-// in the units to which a district binds the body. A rank alone is a role like any other.
+// Ranks are the standard job functions within an office. A role can be written as rank@body, where the body is a
+// department or agency. For example, head@kinh_te means the people with the rank "head" in the units that the district
+// assigns to kinh_te. A rank without a body is an ordinary role.
 const (
 	RankOfficer = "officer" // examines a case and drafts its result
-	RankHead    = "head"    // leads a division: assigns and reviews its work
-	RankSigner  = "signer"  // signs for the body
-	RankClerk   = "clerk"   // numbers and seals what was signed
+	RankHead    = "head"    // leads a division, and assigns and reviews its work
+	RankSigner  = "signer"  // signs on behalf of the department or agency
+	RankClerk   = "clerk"   // numbers and stamps signed documents
 )
 
-// Ranks lists the ranks with their titles. The templates use these titles, so they must never change.
+// Ranks lists the standard job functions within an office, such as [RankOfficer], with their display titles. The
+// compiler copies these titles into the procedures that it generates for work at other offices. Existing cases depend
+// on those procedures, so the titles must never change.
 var Ranks = []Named{
 	{RankOfficer, i18n.T("Responsible officer")},
 	{RankHead, i18n.T("Head of the division")},
@@ -25,27 +28,34 @@ var Ranks = []Named{
 	{RankClerk, i18n.T("Registry clerk")},
 }
 
-// SplitRole returns the parts of a role written rank@body. Any other role is returned as it is, with an empty body.
+// SplitRole splits a role such as "head@kinh_te" into its rank ("head") and its body, the department or agency
+// ("kinh_te"). For a role without "@", rank is the whole name and body is "".
 func SplitRole(role string) (rank, body string) {
 	rank, body, _ = strings.Cut(role, "@")
 	return rank, body
 }
 
-// IsRank reports whether a name is one of the [Ranks].
+// IsRank reports whether name is one of the standard job functions in [Ranks], such as "head" or "clerk".
 func IsRank(name string) bool { return findNamed(Ranks, name) != nil }
 
-// isRankOfBody reports whether a name is a valid role of the form rank@body. The body must not have the name of a
-// rank, because a district binds both in one list.
+// isRankOfBody reports whether name is a valid role of the form rank@body, such as "head@kinh_te" (the head of the
+// department kinh_te). The body must not be named like a rank, because a district's configuration lists bodies and
+// ranks under the same key.
 func isRankOfBody(name string) bool {
 	rank, body := SplitRole(name)
 	return IsRank(rank) && isSlug(body, "_") && !IsRank(body) && len(name) <= maxName
 }
 
-// MayBeUnbound reports whether a district can run the procedure without binding a role. That is so if the role only
-// names another office, for which the desk then acts, or only owns steps at such an office. A written child case has no
-// desk that could act for it, so its role needs a unit.
+// MayBeUnbound reports whether a district can run the procedure without assigning (binding) the role to a unit.
+//
+// Most roles need a unit. The exception is a role that only stands for an outside office, or for the staff of such an
+// office. If the role has no unit, the district's front desk records the office's answers instead.
+//
+// The front desk can do that only for opinions and for steps that this procedure declares. A role that receives a case
+// of another procedure therefore always needs a unit.
 func (d *Definition) MayBeUnbound(role string) bool {
-	// A role that makes moves, opens cases or holds them works on the district's own cases, and so needs a unit.
+	// A role that performs transitions, opens cases or is assigned cases works in the district itself, so it needs a
+	// unit.
 	for _, transition := range d.transitions() {
 		if slices.Contains(transition.By, role) {
 			return false
@@ -62,13 +72,14 @@ func (d *Definition) MayBeUnbound(role string) bool {
 		return false
 	}
 
-	// A step at another office that names no owner is an officer's.
+	// The owner of a step at another office defaults to RankOfficer.
 	isOwned := func(step OfficeStepDef) bool { return cmp.Or(step.Owner, RankOfficer) == role }
 	ownsStep := func(state StateDef) bool { return slices.ContainsFunc(state.Steps, isOwned) }
 	return d.IsOffice(role) || slices.ContainsFunc(d.States, ownsStep)
 }
 
-// IsOffice reports whether a role names an office that gets requests, for steps or for opinions.
+// IsOffice reports whether the role stands for another office, which the procedure asks to give an opinion or to carry
+// out some steps.
 func (d *Definition) IsOffice(role string) bool {
 	givesOpinion := func(child ChildDef) bool { return child.At == role && child.Procedure == "" }
 	return slices.ContainsFunc(d.States, func(state StateDef) bool {
@@ -76,14 +87,19 @@ func (d *Definition) IsOffice(role string) bool {
 	})
 }
 
-// MayBeUnbound is [Definition.MayBeUnbound] for a declared role.
+// MayBeUnbound reports whether a district can run the procedure without assigning the role to a unit; see
+// [Definition.MayBeUnbound]. It returns false for an undeclared role.
 func (m *Machine) MayBeUnbound(role string) bool { return m.mayBeUnbound[role] }
 
-// IsOffice is [Definition.IsOffice] for a declared role.
+// IsOffice reports whether the role stands for another office, which the procedure asks to give an opinion or to carry
+// out some steps. It returns false for an undeclared role.
 func (m *Machine) IsOffice(role string) bool { return m.isOffice[role] }
 
-// HomeRoles returns the roles without the offices of states that may be unbound. A district that is made up to run the
-// procedure leaves those offices unbound, so that its desk records their answers.
+// HomeRoles returns the roles that a sample district for this procedure should assign to its own units. It is used to
+// generate districts for tests and starter files.
+//
+// In some states, an outside office does the work. The role that stands for such an office is left out if it needs no
+// unit; see [Definition.MayBeUnbound]. The district's front desk then records the office's answers.
 func (d *Definition) HomeRoles() []Named {
 	return slices.DeleteFunc(slices.Clone(d.Roles), func(role Named) bool {
 		hasState := slices.ContainsFunc(d.States, func(s StateDef) bool { return s.At == role.Name })

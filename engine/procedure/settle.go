@@ -2,17 +2,21 @@ package procedure
 
 import "slices"
 
-// Settles reports whether no office owes work on a case that reaches a state: the state is final, or it waits for the
-// applicant and no path from it leads to more work for an office, other than by a reissue.
+// Settles reports whether a case in the named state is resolved, which means that no office has work left to do. This
+// is true of every final state. It is also true of a state that waits for the applicant and cannot lead to more office
+// work, such as waiting for the result to be collected. The transition that withdraws an incorrect result
+// ([ReissueEvent]) is ignored.
 func (m *Machine) Settles(state string) bool { return m.settles(state, nil) }
 
-// settles is Settles for a path that has passed the states in seen.
+// settles implements [Machine.Settles]. It reports whether no office has work left on a case in the named state. That
+// is so if the state and every state reachable from it are final or wait for the applicant. The seen parameter lists
+// the states on the current search path, so that a cycle ends the recursion.
 func (m *Machine) settles(name string, seen []string) bool {
 	state := m.State(name)
-	if state == nil { // a state that the version lacks gives no ground to say that the work is done
+	if state == nil { // unknown in this version, so do not assume that the work is done
 		return false
 	}
-	if state.Final() || slices.Contains(seen, name) { // a cycle adds no work; the state's first visit checks its moves
+	if state.Final() || slices.Contains(seen, name) { // an earlier call is already checking this state's transitions
 		return true
 	}
 	if state.WaitsFor != WaitsForApplicant {
@@ -21,11 +25,11 @@ func (m *Machine) settles(name string, seen []string) bool {
 
 	seen = append(seen, name)
 	for _, transition := range state.Transitions {
-		if transition.Event == ReissueEvent { // no work is owed unless somebody finds the result wrong
+		if transition.Event == ReissueEvent { // redoing an incorrect result is an exception, not work that is still due
 			continue
 		}
 		for i := range transition.Branches {
-			// A branch without a target leaves the case in this state, where it goes on waiting for the applicant.
+			// A branch without a destination leaves the case in this state, still waiting for the applicant.
 			if to := transition.Branches[i].To; to != "" && !m.settles(to, seen) {
 				return false
 			}

@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// ExpiryWarning returns the warning for a case that is opened on a date after the last one of
-// its procedure version, or the zero Text.
+// ExpiryWarning returns a warning if a case is opened after the last date on which its procedure version is legally
+// valid. Otherwise it returns the zero Text. The at parameter is the case's opening time, and local is the district's
+// time zone.
 func ExpiryWarning(m *Machine, at time.Time, local calendar.Zone) i18n.Text {
 	if m.Legal.To == 0 || local.DateOf(at) <= m.Legal.To {
 		return i18n.Text{}
@@ -18,13 +19,16 @@ func ExpiryWarning(m *Machine, at time.Time, local calendar.Zone) i18n.Text {
 	return i18n.T("Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version", m.Version, local.FormatDate(m.Legal.To))
 }
 
-// feeInDong matches the English text that a fee gets if the file gives only a number.
+// feeInDong matches a fee such as "50,000 VND". The parser produces this text when a procedure file gives the fee as a
+// plain number.
 var feeInDong = regexp.MustCompile(`^([0-9,]+) VND$`)
 
-// ShownFee returns a procedure's fee.
+// ShownFee returns the procedure's fee for display. The parameter d is the definition from which m was compiled. If it
+// is nil, the fee is returned unchanged.
 //
-// A number has no unit unless the procedure is written in Vietnamese. The machine keeps the unit, because the hash of
-// its texts is in journals.
+// The parser assumes that a plain number is an amount in Vietnamese dong, so "50" becomes "50 VND". ShownFee removes
+// that currency again if the procedure has no Vietnamese text. This cannot be corrected in m.Fee itself, because
+// journals record a hash of the procedure's texts.
 func ShownFee(m *Machine, d *Definition) i18n.Text {
 	match := feeInDong.FindStringSubmatch(m.Fee.EN)
 	if match == nil || !m.Fee.HasVietnamese() || d == nil || d.HasVietnamese() {

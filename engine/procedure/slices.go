@@ -26,7 +26,6 @@ func hasDocument(list []Document, name string) bool {
 	return slices.ContainsFunc(list, func(d Document) bool { return d.Name == name })
 }
 
-// mapSlice returns the result of f for each item.
 func mapSlice[T, R any](list []T, f func(T) R) []R {
 	out := make([]R, len(list))
 	for i, x := range list {
@@ -39,14 +38,14 @@ func toStrings[T ~string](named []T) []string {
 	return mapSlice(named, func(w T) string { return string(w) })
 }
 
-// sortedByName returns a sorted copy of list.
+// sortedByName returns a copy of list, stably sorted by the name of each item.
 func sortedByName[T any](list []T, name func(T) string) []T {
 	out := slices.Clone(list)
 	slices.SortStableFunc(out, func(a, b T) int { return strings.Compare(name(a), name(b)) })
 	return out
 }
 
-// sortedSet returns a sorted copy of set without repeats.
+// sortedSet returns a sorted copy of set without duplicates.
 func sortedSet[T ~string](set []T) []T {
 	out := slices.Clone(set)
 	slices.Sort(out)

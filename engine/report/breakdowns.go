@@ -16,32 +16,36 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// periodSums adds up the accounts of the cases that count in the period of an overview.
+// periodSums holds the delay statistics for an overview's reporting period, summed by step and by party. A party is
+// whoever time is charged to, such as a unit or an outside body.
 type periodSums struct {
 	steps   map[stepKey]attribution.Amounts
 	parties map[unique.Handle[attribution.Party]]*partySum
-	// largest has, for each step, the district with the most excess in it. Of equal ones it has the first.
+	// largest holds, for each step, the district with the largest overrun (time beyond the limit). In a tie, the first
+	// district wins.
 	largest map[stepKey]districtOverrun
 }
 
-// districtOverrun is the excess of one district in a step.
+// districtOverrun is the time by which one district's cases exceeded the limit of a step.
 type districtOverrun struct {
 	district string
 	overrun  time.Duration
 }
 
-// partySum is what one party has in all steps and gaps together.
+// partySum totals the delay statistics of one party. A party is whoever time is charged to, such as a unit or an
+// outside body. The total includes time that was spent outside any step.
 type partySum struct {
 	party attribution.Party
 	attribution.Amounts
-	// district is that of the overview in whose cases the party first appeared.
+	// district is the district whose cases involve the party. If there are several, it is the first in the overview.
 	district string
 }
 
-// addBreakdowns adds what comes from the accounts of the cases: the units, the time lost and the bottlenecks.
+// addBreakdowns fills in the parts of the overview that show where the cases' time went: the statistics of each unit,
+// the time lost by each unit or outside body, and the slowest steps.
 func (o *overview) addBreakdowns(ctx context.Context) error {
 	sums := o.sumPeriod()
-	if o.activity != nil { // only the overview of a single district has read who holds its cases
+	if o.activity != nil { // only the overview of a single district knows the current assignees
 		o.activity.addAssignees(sums)
 	}
 
@@ -51,7 +55,8 @@ func (o *overview) addBreakdowns(ctx context.Context) error {
 	return o.addBottlenecks(ctx, sums)
 }
 
-// sumPeriod adds up the totals of the period.
+// sumPeriod sums the daily totals that fall in the reporting period, by step and by party (the unit or other body that
+// time is charged to).
 func (o *overview) sumPeriod() *periodSums {
 	sums := &periodSums{
 		steps:   map[stepKey]attribution.Amounts{},
@@ -72,8 +77,8 @@ func (o *overview) sumPeriod() *periodSums {
 		}
 
 		for key, amounts := range lines {
-			// There are three kinds of lines, which [account.Figure] describes: those of a party, those of a step with
-			// all its parties together, and those of whole cases, which no figure here needs.
+			// [attribution.Figure] describes the three kinds of line: for a party, for a step as a whole, and for whole
+			// cases. The last kind is not needed here.
 			switch {
 			case key.Party != nobody:
 				sums.addParty(district, key, amounts)
@@ -85,7 +90,8 @@ func (o *overview) sumPeriod() *periodSums {
 	return sums
 }
 
-// addStep adds all that a district has in one step.
+// addStep adds one district's total for a step to s, and keeps track of the district with the largest overrun in that
+// step. It must be called only once for each district and step.
 func (s *periodSums) addStep(district string, step stepKey, amounts attribution.Amounts) {
 	s.steps[step] = s.steps[step].Plus(amounts)
 	if amounts.Overrun > s.largest[step].overrun {
@@ -93,7 +99,8 @@ func (s *periodSums) addStep(district string, step stepKey, amounts attribution.
 	}
 }
 
-// addParty adds what a party has in one step of a district's cases.
+// addParty adds delay statistics to the total of one party, key.Party. A party is whoever the time is charged to, such
+// as a unit or an outside body. The district parameter says whose cases the statistics come from.
 func (s *periodSums) addParty(district string, key figureKey, amounts attribution.Amounts) {
 	sum := s.parties[key.Party]
 	if sum == nil {
@@ -104,7 +111,9 @@ func (s *periodSums) addParty(district string, key figureKey, amounts attributio
 	sum.Amounts = sum.Plus(amounts)
 }
 
-// addParties adds the time that each party has lost, and the units.
+// addParties fills in the overview's list of units ([City.Units]) and its list of who lost how much time ([City.Lost]).
+// The argument holds the period's total for each party that time is charged to, such as a unit or an outside body. Both
+// lists are sorted with the largest delay first.
 func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	o.doc.Lost = []view.Charge{}
 	o.doc.Units = []UnitCount{}
@@ -112,8 +121,8 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	for _, sum := range sums {
 		var described view.Party
 		var err error
-		// Time is also charged to parties without a unit, such as an outside body, an excused cause or another
-		// district's desk. They are left out of the list of units.
+		// Time can also be charged to an outside body, an excused cause or another district's desk. These parties have
+		// no unit, so leave them out of Units.
 		if sum.party.Unit == "" {
 			described, err = o.describeOtherParty(ctx, sum.party, sum.district)
 		} else {
@@ -123,7 +132,7 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 			return err
 		}
 
-		if sum.Overrun > 0 { // a unit that has kept within its limits has a sum too
+		if sum.Overrun > 0 { // leave out a party that stayed within its limits
 			o.doc.Lost = append(o.doc.Lost, view.Charge{Party: described, Seconds: seconds(sum.Overrun)})
 		}
 	}
@@ -133,7 +142,8 @@ func (o *overview) addParties(ctx context.Context, sums []*partySum) error {
 	return nil
 }
 
-// compareParties gives parties an order that does not depend on the reader's language.
+// compareParties orders delay totals by who the time is charged to, such as a unit or an outside body. The order does
+// not depend on the reader's language.
 func compareParties(x, y *partySum) int {
 	a, b := &x.party, &y.party
 	return cmp.Or(
@@ -145,7 +155,8 @@ func compareParties(x, y *partySum) int {
 	)
 }
 
-// addUnit adds a unit, and returns it as a party. Both have its title at the end of the period.
+// addUnit appends a row for the unit in sum to [City.Units]. It also returns a description of the unit for use in
+// [City.Lost]. Both use the title that the unit had at the end of the reporting period.
 func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, error) {
 	party := sum.party
 	district, err := o.District(ctx, party.District)
@@ -165,7 +176,8 @@ func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, erro
 		Steps:         stepsOf(sum.Amounts),
 		DistrictTitle: o.described[sum.district].Title(),
 	}
-	// The unit of a predecessor is shown with that district's title, since merged districts may use the same names.
+	// If the unit belongs to a district that was merged into this one, add that district's title, because both
+	// districts may have units of the same name.
 	if party.District != sum.district {
 		unit.Title += ", " + district.Title()
 	}
@@ -175,14 +187,17 @@ func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, erro
 	return described, nil
 }
 
-// describeOtherParty describes a party that is no unit of the overview's districts.
+// describeOtherParty returns the display form of a party that is not a unit. A party is whoever time is charged to, and
+// can also be an outside body or another district's front desk. The foundIn parameter is the district whose cases
+// involve the party.
 func (o *overview) describeOtherParty(ctx context.Context, party attribution.Party, foundIn string) (view.Party, error) {
 	described := o.described[foundIn].Party(party, o.At)
 	if party.District == "" {
 		return described, nil
 	}
 
-	// It is the desk of another district, which need not be in the overview, nor answer.
+	// The party is another district's desk. Look up the title separately, because that district may be outside the
+	// overview, or unavailable.
 	titles, err := o.TitlesElsewhere(ctx, []string{party.District}, nil)
 	if err != nil {
 		return view.Party{}, err
@@ -191,8 +206,9 @@ func (o *overview) describeOtherParty(ctx context.Context, party attribution.Par
 	return described, nil
 }
 
-// otherTitles returns the titles that a unit had between two instants besides a given one, the earliest first. A unit
-// that takes another's title cannot then pass its figures on to it unnoticed.
+// otherTitles returns the other titles that a unit had during a period, earliest first. It leaves out the given title,
+// which the caller already shows. Reports list these titles so that renaming a unit cannot make its figures look like
+// another unit's.
 func otherTitles(d *presenter.District, id, title string, from, until time.Time) []string {
 	titles := []string{}
 	for _, inForce := range viewsDuring(d.ConfigLog.Timeline, store.TimeRange{From: from, Until: until}) {
@@ -207,11 +223,12 @@ func otherTitles(d *presenter.District, id, title string, from, until time.Time)
 	return titles
 }
 
-// viewsDuring returns an organisation as it was at the start of a period, and after each change in it.
+// viewsDuring returns snapshots of a district's organisation (its units and staff): one at the start of period, and one
+// after each change during period.
 func viewsDuring(org *organisation.Timeline, period store.TimeRange) []*organisation.View {
 	views := []*organisation.View{org.At(period.From)}
 	for at := org.NextChange(period.From); !at.IsZero() && at.Before(period.Until); at = org.NextChange(at) {
-		at = at.Add(calendar.Tick) // a record takes effect after its own instant
+		at = at.Add(calendar.Tick) // a change takes effect just after its timestamp
 		views = append(views, org.At(at))
 	}
 	return views

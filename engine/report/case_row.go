@@ -10,24 +10,27 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// CaseRow is a case as the periodic report counts it. An application is either carried over or new, and is either
-// settled, dropped or remaining. A child case, one whose application counts elsewhere, or one of another period, is
-// none of these and has a row only if an office is late in it.
+// CaseRow describes one case for a district's periodic report. The embedded Flow says how the report counts the case:
+// as carried over or new, and as resolved, dropped or remaining.
+//
+// Flow is zero for a case that the report does not count, such as a child case or a case of another period. Such a case
+// has a row only if IsOverdue is true.
 type CaseRow struct {
 	Number, Procedure, Status string
-	// Field is the sector of the procedure, or "".
+	// Field is the procedure's sector, such as "Domestic trade", or "" if it has none.
 	Field string
-	// Unit is the name of the unit that holds the case, or "".
+	// Unit is the title of the unit that the case is assigned to, or "" if there is none.
 	Unit string
-	// The dates are 0 if they have not come or are not known.
+	// Each date is 0 if the event has not happened or its date is unknown.
 	Received, Due, Decided, HandedOver calendar.Date
 
 	finding.Flow
-	IsOverdue  bool // an office is late now
-	IsStepLate bool // it is, but the applicant's due date has not passed
+	IsOverdue  bool // an office is now past one of the case's time limits
+	IsStepLate bool // IsOverdue is true, but the applicant's due date has not passed
 }
 
-// rowOfCase returns the case's row in the periodic report from one day to another, both included. It needs History.
+// rowOfCase returns a case's row in a periodic report. The report covers the days from first to last, inclusive. The
+// case's History must be loaded.
 func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 	summary := own.Summary()
 	cal := own.Calendar()
@@ -54,9 +57,9 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 		row.Due = cal.DueDate(due)
 	}
 
-	// While a decision awaits collection, the title of the step would read as if the case were done. Settled is when
-	// the offices ceased to owe work. Both dates are needed: a decision may be issued while an office still owes work,
-	// and a move that sends the case back may leave no work without deciding anything.
+	// Replace the status while a decision awaits collection, because the step's title would suggest that the case is
+	// finished. isDecided tests both that no office has work left (Resolved) and that a decision was issued, because
+	// either can be true without the other.
 	isDecided := !own.History.Resolved.IsZero() && row.Decided != 0
 	waitsForApplicant := deref(summary.WaitsFor) == string(procedure.WaitsForApplicant)
 	if isDecided && waitsForApplicant {
@@ -68,14 +71,15 @@ func rowOfCase(own *presenter.Case, first, last calendar.Date) CaseRow {
 
 	from, to := boundsOf(own.District, first, last)
 	counted := finding.RowOf(own.History, own.Replacement, from, to)
-	// The report's balance counts applications only, so any other case keeps the zero Flow.
+	// The report counts only applications, so any other case keeps the zero Flow.
 	if counted.IsApplication {
 		row.Flow = counted.Flow
 	}
 	return row
 }
 
-// boundsOf returns the first and the last instant of a range of days.
+// boundsOf returns the first instant of the day first and the last instant of the day last, in the time zone of
+// district d.
 func boundsOf(d *presenter.District, first, last calendar.Date) (from, to time.Time) {
 	return d.Calendar().Midnight(first), d.Calendar().Midnight(last + 1).Add(-calendar.Tick)
 }

@@ -4,27 +4,32 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// FamilyCount is what an overview has found of one family.
+// FamilyCount summarises one family of findings in the overview of a district. A finding is a suspicious pattern in the
+// journals, and a family groups related patterns, such as all kinds of delay.
 type FamilyCount struct {
 	Family finding.Family
-	// Unanswered counts the findings of the period that nobody has answered, and UnansweredCases are the ids of their
-	// cases. In the current period, the earlier findings of undecided cases count too.
+	// Unanswered counts the period's findings to which nobody has responded, and UnansweredCases lists the ids of their
+	// cases. If the period includes today, both also cover the earlier findings of cases that are still undecided.
 	Unanswered      int
 	UnansweredCases []string
-	// Units are those with office habits.
+	// Units lists the units in which a pattern across many cases was found. It is set only for the family
+	// [finding.OfficePatterns].
 	Units []UnitPatterns
-	// IsOmitted reports that the family was not looked for, because a log is corrupt.
+	// IsOmitted reports that the search for this family's findings was abandoned, because the district's log is
+	// corrupt.
 	IsOmitted bool
 }
 
-// UnitPatterns are the findings about the habits of one unit, or of a whole district if Unit is empty.
+// UnitPatterns holds the findings about patterns across many cases of one unit, such as finishing easy cases while hard
+// ones wait. If Unit is empty, the findings concern the whole district.
 type UnitPatterns struct {
 	DistrictTitle   string
 	Unit, UnitTitle string
 	Findings        []OfficeFinding
 }
 
-// Family returns the element of Families for a family, or nil.
+// Family returns the overview's figures for one family of findings, such as [finding.Delay]. The result points into
+// v.Families, and is nil if v.Families does not include that family.
 func (v City) Family(family finding.Family) *FamilyCount {
 	for i := range v.Families {
 		if v.Families[i].Family == family {
@@ -34,7 +39,8 @@ func (v City) Family(family finding.Family) *FamilyCount {
 	return nil
 }
 
-// IsCurrent reports whether the period includes the time that the overview describes.
+// IsCurrent reports whether the overview's period includes today. In an overview of a past time, "today" is the date of
+// that time, v.Until.
 func (v City) IsCurrent() bool {
 	first, last, _ := v.Period.Dates()
 	today := v.Zone.DateOf(v.Until)

@@ -7,20 +7,22 @@ import (
 	"github.com/motcua/motcua/engine/internal/core"
 )
 
-// Client computes figures about many cases for one caller.
+// Client computes overviews, reports and other statistics about cases, on behalf of one caller. Use [For] to create a
+// Client; the zero value is not usable.
 //
-// A Client has the caller, language, district and time of the [engine.Client] that it was made from, and checks
-// that caller's rights in every method. It is immutable, cheap to make and safe for concurrent use.
-// Only [For] makes a usable Client.
+// A Client takes its caller, language, district and time from the [engine.Client] that was passed to For. Every method
+// checks that caller's rights. A Client is immutable, cheap to create and safe for concurrent use.
 type Client struct{ client *engine.Client }
 
-// For returns a Client that acts for the caller of c.
+// For returns a Client for reading reports, with the same caller, language, district and time as c.
 func For(c *engine.Client) Client { return Client{c} }
 
-// call is one call of a method of [Client]. It exists so that this package can add methods to [core.Call].
+// call holds the state of one invocation of a [Client] method. It wraps [core.Call] so that this package can add
+// methods.
 type call struct{ *core.Call }
 
-// begin starts a call. It checks that the caller is known, but checks no right.
+// begin sets up the state for one invocation of a Client method. It authenticates the caller, but each method must
+// check the caller's rights itself.
 func (c Client) begin(ctx context.Context, mode core.Mode) (context.Context, *call, error) {
 	ctx, begun, err := core.Begin(ctx, core.Unwrap(c.client), mode)
 	return ctx, &call{begun}, err

@@ -16,8 +16,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// officerWork collects from accounts the work of one officer, and when others did a step. It also has what the officer
-// holds now, and the cases in which they are charged with an excess.
+// officerWork accumulates the data for one officer's work log, one case at a time. It records the cases that the
+// officer received (receipts), holds now (held) or delayed (charged). The stepLate field counts the held cases that are
+// late only in their step.
+//
+// It also records every visit (one stay of a case in a state) by any officer, so that the log can compare the officer
+// with colleagues.
 type officerWork struct {
 	officer  string
 	receipts []datedWork
@@ -28,49 +32,56 @@ type officerWork struct {
 	charged  []ChargedCase
 }
 
-// datedWork is a piece of work with its place in the log.
+// datedWork is an item of an officer's work log, together with the time and the unit in which the work was done. The
+// extra fields serve to sort the items, and to select them by period.
 type datedWork struct {
 	CompletedWork
 	at    time.Time
-	visit int // its index in the account, or -1 for a receipt
+	visit int // the index in the case's Breakdown.Visits (its stays in states), or -1 for receiving the case
 	unit  string
 }
 
-// second returns the time by which work is sorted. An account drops the fractions of a second, and a step must not come
-// before the receipt of its case because of that.
+// second returns the time of the work to the whole second, for sorting. Time breakdowns drop fractions of a second, so
+// comparing exact times could put a step before the receipt of its own case.
 func (w *datedWork) second() time.Time { return w.at.Add(calendar.Tick).Truncate(time.Second) }
 
-// visitID identifies a visit in every account that has it. The account of a replacement begins with the visits of the
-// voided case, so their indexes are the same in both.
+// visitID identifies a visit: one stay of a case in a state.
+//
+// A case that was entered by mistake can be voided and replaced by a new case. Both cases then list the old case's
+// visits. Such a visit has the same visitID in both, so that it is counted only once.
 type visitID struct {
 	caseID string
 	index  int
 }
 
-// workedVisit is a visit as one account shows it.
+// workedVisit records which officers worked on one visit (a stay of a case in a state).
 type workedVisit struct {
-	// opened and visits are the opening and the number of visits of that account's case.
+	// A voided case and its replacement both list the same visit. To let isNewerThan choose between the copies, opened
+	// and visits hold the opening time and the number of visits of the case that this copy came from.
 	opened time.Time
 	visits int
-	// parts are those of all officers. own is nil unless the log's officer has one.
+	// parts has an element for each officer who worked on the visit. own describes the work of the officer whose work
+	// log is being built, and is nil if that officer took no part.
 	parts []presenter.OfficerPart
 	own   *datedWork
 }
 
-// isNewerThan reports whether v is from the account of a later case, such as the replacement of the other.
+// isNewerThan reports whether v was read from a later case than the other visit was. A voided case and its replacement
+// both list the same visit, and this comparison selects the replacement's copy.
 func (v workedVisit) isNewerThan(other workedVisit) bool {
 	return cmp.Or(v.opened.Compare(other.opened), cmp.Compare(v.visits, other.visits)) > 0
 }
 
-// add adds a case to all that is collected.
+// add records one case's contribution to the officer's completed work, current workload and overruns.
 func (w *officerWork) add(c *presenter.Case) {
 	w.addWork(c)
 	w.addToWorkload(c)
 	w.addCharges(c)
 }
 
-// addWork adds the receipt of a case, if the officer opened it, and its visits. It keeps the visits of other officers
-// too, because medianSteps counts them.
+// addWork records the work that was done on a case, for the work log of w.officer. Opening the case counts as work if
+// that officer opened it. Every visit (a stay in a state) is recorded, whoever worked on it, because the log compares
+// the officer with colleagues.
 func (w *officerWork) addWork(c *presenter.Case) {
 	if opening := &c.Entries[0]; opening.Actor == w.officer {
 		w.receipts = append(w.receipts, describeReceipt(c, opening))
@@ -85,8 +96,8 @@ func (w *officerWork) addWork(c *presenter.Case) {
 			}
 		}
 
-		// A replacement takes over the time of the voided case, which must not be listed twice. The newer account wins,
-		// so the visit is listed under the replacement whichever case is read first.
+		// A case that replaces a voided case repeats the voided case's visits. Keep the newer copy, so that the visit
+		// is listed once, under the replacement, whichever case is read first.
 		id := visitID{caseID: visit.Case, index: i}
 		if known, isKnown := w.visits[id]; !isKnown || worked.isNewerThan(known) {
 			w.visits[id] = worked
@@ -94,7 +105,8 @@ func (w *officerWork) addWork(c *presenter.Case) {
 	}
 }
 
-// newWork returns a piece of work in a case, under one version of a procedure.
+// newWork returns a work log item with only the details of the case and its procedure filled in. The machine parameter
+// is the procedure version under which the work was done.
 func newWork(c *presenter.Case, machine *procedure.Machine) CompletedWork {
 	return CompletedWork{
 		Case:      c.File.ID,
@@ -107,7 +119,8 @@ func newWork(c *presenter.Case, machine *procedure.Machine) CompletedWork {
 	}
 }
 
-// finishWith records the entry with which the officer finished the work.
+// finishWith marks a work log item as finished, and copies the details of the journal entry that finished it. The title
+// parameter names the action that the officer took.
 func (w *CompletedWork) finishWith(c *presenter.Case, entry *journal.Entry, title i18n.Text) {
 	w.Finished = true
 	w.Did = title.In(c.Lang)
@@ -117,16 +130,20 @@ func (w *CompletedWork) finishWith(c *presenter.Case, entry *journal.Entry, titl
 
 	w.For = orNull(entry.For)
 	w.ForName = c.NameAt(entry.For, entry.At)
-	if entry.For == journal.Applicant { // a keyword and no officer's id, so NameAt has no name for it
+	// "applicant" is a keyword rather than an officer's id, so NameAt has no name for it
+	if entry.For == journal.Applicant {
 		w.ForName = procedure.Keyword(entry.For).In(c.Lang)
 	}
 }
 
-// describeReceipt describes the opening of a case. That is no step, and takes no time.
+// describeReceipt returns the work log item for an officer who received an application and opened its case. The opening
+// parameter is the first entry of the case's journal. The item has no step and no duration.
 func describeReceipt(c *presenter.Case, opening *journal.Entry) datedWork {
 	machine := c.History.Entries[0].Machine
 	title := machine.Open.Title
-	if slices.Contains(machine.Open.By, procedure.ByApplicant) { // filing is the applicant's part
+	// If applicants can open cases too, the opening's title describes their act, such as "File", so use a title that
+	// suits an officer.
+	if slices.Contains(machine.Open.By, procedure.ByApplicant) {
 		title = i18n.T("Receive at the desk")
 	}
 
@@ -136,7 +153,9 @@ func describeReceipt(c *presenter.Case, opening *journal.Entry) datedWork {
 	return datedWork{CompletedWork: work, at: opening.At, visit: -1}
 }
 
-// describeVisit describes an officer's part in one of the visits of a case's account.
+// describeVisit returns the work log item for one officer's part in a visit (one stay of a case in a state). The item
+// says how long the officer held the case, how much time was allowed, and whether the officer finished the step. The
+// index parameter is the visit's position in c.Breakdown().Visits.
 func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *datedWork {
 	visit := c.Breakdown().Visits[index]
 	work := newWork(c, visit.Machine)
@@ -146,9 +165,9 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	work.Held = part.Held.Seconds()
 	work.Overrun = part.Overrun.Seconds()
 
-	// A visit has no row if all of it is waiting, or comes after the result, and a row has no allowance if no limit
-	// applies to it. A wait for an outside body does have a row, but its limit is for that body, and not for the
-	// officer who records the end of the wait.
+	// Report a time budget only if one applied to the officer. visit.Row holds the step's budget and the time used
+	// against it. Row is nil if the visit consists entirely of waiting or comes after the result. A wait for an outside
+	// body has a budget, but that binds the body and not the officer who records the answer.
 	if row := visit.Row; row != nil && row.HasBudget && row.Spans[0].Wait == "" {
 		work.Allowed = new(row.Allowed.Seconds())
 		work.StepOverrun = row.Overrun.Seconds()
@@ -156,14 +175,15 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), visit.Due)
 	}
 
-	// Unruled names the officer who held the case, even if a ruling has since charged the time to somebody else.
+	// Find when the officer first held the case in this visit. A unit head may since have charged that time to somebody
+	// else, so use Unruled, which ignores such rulings.
 	isTheirs := func(span attribution.Span) bool {
 		return span.Visit == visit && span.Unruled.Party.Officer == part.Officer
 	}
 	spans := c.Breakdown().Spans
 	if i := slices.IndexFunc(spans, isTheirs); i >= 0 {
 		work.Received = spans[i].From
-	} else { // they ended the visit without having held the case
+	} else { // the officer ended the visit without ever holding the case
 		work.Received = visit.End.Before.StepTimer.Started
 	}
 
@@ -171,13 +191,15 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.finishWith(c, visit.End.Entry, visit.End.Transition.Title)
 		work.IsReturn = part.IsReturn
 	}
-	if visit.Case != c.File.ID { // the move is in the journal of the voided case
+	// the visit belongs to a voided case that c replaces, so the entry is not in c's journal
+	if visit.Case != c.File.ID {
 		work.Entry = nil
 	}
 	return &datedWork{CompletedWork: work, at: part.At, visit: index, unit: part.Unit}
 }
 
-// own returns the work of the log's officer in a period, in the order of time.
+// own returns the cases that w.officer received and the steps that w.officer worked on during the period, as work log
+// items in chronological order.
 func (w *officerWork) own(period store.TimeRange) []datedWork {
 	var all []datedWork
 	for _, receipt := range w.receipts {
@@ -197,7 +219,8 @@ func (w *officerWork) own(period store.TimeRange) []datedWork {
 	return all
 }
 
-// medianSteps returns the median number of steps of some officers in a period. There is at least one officer.
+// medianSteps returns the median number of steps that the given officers worked on during the period. An officer who
+// worked on no step counts as 0. The list of officers must not be empty.
 func (w *officerWork) medianSteps(officers []string, period store.TimeRange) float64 {
 	steps := make([]int, len(officers))
 	for _, visit := range w.visits {
@@ -213,13 +236,14 @@ func (w *officerWork) medianSteps(officers []string, period store.TimeRange) flo
 	return float64(steps[(n-1)/2]+steps[n/2]) / 2
 }
 
-// sumWork lists work, and counts it by kind and in all.
+// sumWork builds a WorkLog from a list of items. It fills in the items, the overall totals, and the subtotals for each
+// action of each procedure. The caller fills in the other fields.
 func sumWork(all []datedWork) WorkLog {
 	doc := WorkLog{Kinds: []WorkCount{}, Items: []CompletedWork{}}
 	for i := range all {
 		work := &all[i].CompletedWork
 		doc.Items = append(doc.Items, *work)
-		if work.Step != nil { // receiving a case is work too, but no step
+		if work.Step != nil { // receiving a case counts as work, but is not a step
 			doc.Steps++
 		}
 		if work.IsReturn {

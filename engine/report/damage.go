@@ -12,10 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A survey cannot take back what it was fed, and the first part of a journal would count as a case that nobody has
-// finished. So the damaged cases are found before the first record is visited.
-
-// streamSound visits the whole log, except the records of damaged cases.
+// streamSound passes every record of a district's log to reader.visit, but skips the cases whose journals are damaged.
+// It adds those cases to the response's list of damaged cases instead.
+//
+// It finds the damaged cases before it starts, because a call of reader.visit cannot be undone. Otherwise the intact
+// start of a damaged journal would be counted as a case that nobody has finished.
 func (c *call) streamSound(ctx context.Context, reader *periodReader) error {
 	damaged, err := record.AllDamaged(ctx, c.Node.Store, reader.district)
 	if err != nil {
@@ -38,7 +39,8 @@ func (c *call) streamSound(ctx context.Context, reader *periodReader) error {
 	})
 }
 
-// deselectDamaged removes the damaged cases from those that a reader has selected.
+// deselectDamaged removes the cases with damaged journals from reader.cases, so that they are not read. It reports
+// those cases in the response instead.
 func (c *call) deselectDamaged(ctx context.Context, reader *periodReader) error {
 	damaged, err := record.Damaged(ctx, c.Node.Store, reader.district, slices.Collect(maps.Keys(reader.cases)))
 	if err != nil {
@@ -51,7 +53,8 @@ func (c *call) deselectDamaged(ctx context.Context, reader *periodReader) error 
 	return c.reportDamaged(ctx, reader.district, damaged)
 }
 
-// reportDamaged has the response name some damaged cases, which a list does when it fails to load them.
+// reportDamaged adds the given cases to the response's list of cases with damaged journals. It does so by trying to
+// load them through c.List, which records each case that it cannot read.
 func (c *call) reportDamaged(ctx context.Context, district string, ids []uuid.UUID) error {
 	for page := range slices.Chunk(ids, snapshot.PageSize) {
 		if _, err := c.List.Load(ctx, store.Keys(district, page)); err != nil {

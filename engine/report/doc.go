@@ -1,5 +1,6 @@
-// Package report computes figures about many cases: how many are open, overdue or on time, which findings they have,
-// and what work an officer has completed. It only reads.
+// Package report computes statistics about cases for managers and auditors: how many cases are open, overdue or on
+// time, where delays arise, and what work an officer has done. The web pages, the HTTP API and the motcua command all
+// get their reports from this package. It never changes a case.
 //
 // [For] returns a [Client] that acts for the caller of an [engine.Client]:
 //
@@ -9,41 +10,44 @@
 //
 // # Choosing a method
 //
-//   - [Client.Overview] returns a [City]: the current figures of one district or of many. It reads stored summaries, so
-//     it is fast enough for a home page.
-//   - [Client.Report] returns a [Report]: the findings and counts of a period. A finding is a pattern in a journal that
-//     deserves a review, such as a case that bounces between two offices; package finding defines them.
-//   - [Client.Procedure] returns a [ProcedureMap]: the queue and the times of each step of one procedure, and its moves.
-//   - [Client.WorkLog] returns a [WorkLog]: the cases that one officer received in a period, the steps that they held,
-//     and the excess that is charged to them.
-//   - [Totals] counts the open and overdue cases of the whole store, for monitoring. It needs no caller.
+//   - [Client.Overview] returns a [City]: the current figures of one or more districts. It relies on stored summaries
+//     of the cases, so it is fast enough for a home page.
+//   - [Client.Report] returns a [Report]: the findings and case counts of a period. A finding is a pattern in a journal
+//     that deserves a review, such as a case that bounces between two offices. Package finding defines the patterns.
+//   - [Client.Procedure] returns a [ProcedureMap]: the queue and the duration of each step of one procedure, and how
+//     often each transition was made.
+//   - [Client.WorkLog] returns a [WorkLog]: the cases that one officer received in a period, the steps that the officer
+//     worked on, and the overruns charged to the officer. An overrun is working time that a step took beyond its time
+//     budget.
+//   - [Totals] counts the open and overdue cases of the whole store, for monitoring. It needs no Client.
 //
-// Most other types of the package are parts of these responses.
+// Most other types in the package are parts of these responses. To list or read individual cases, use
+// [engine.Client.Cases] and [engine.Client.Case].
 //
-// Report, Procedure and WorkLog read the cases that are open or were active in the period, so their cost does
-// not grow with the years before it. Summaries only select those cases; every figure comes from journals. The whole log
-// is read for a period without a start, as of a past time, and while the summaries are rebuilt. To list or read
-// individual cases, use [engine.Client.Cases] and [engine.Client.Case].
+// Report, Procedure and WorkLog compute every figure from journals. They use the stored summaries to select the cases
+// that are open or were active in the period, so their cost does not grow with earlier history. They read a district's
+// whole log if the period has no start, if the client shows a past time, or while the summaries are being rebuilt.
 //
 // # Scope
 //
-// The figures of a district include those of its predecessors, the districts that have merged into it. They are
-// computed as of the client's time, so a client from [engine.Client.At] reports on the past. The responses are in the
-// client's language.
+// The figures of a district include those of the districts that have merged into it. Figures are computed as of the
+// client's time, so a client from [engine.Client.At] reports on the past. Responses are in the client's language.
 //
-// Confidential cases are in no figure, whoever asks. An auditor gets their figures separately, by naming the
-// confidential procedure to [Client.Report] or [Client.Procedure].
+// Confidential cases are left out of the figures, whoever asks. An auditor can get their figures separately, by passing
+// the name of the confidential procedure to [Client.Report] or [Client.Procedure].
 //
 // # Indicators
 //
-// An indicator framework says which findings motcua looks for, and sets their thresholds. [Framework] returns a shipped
-// one. All districts have the same framework, so that none chooses what it is inspected by. To supply one of your own,
-// start from the YAML file of a shipped one, to which cmd/motcua/docs/reference/findings.md links. Parse it with
-// [ReadIndicatorSet], and return it from engine.Config.Indicators.
+// An indicator is the rule that detects one kind of finding. An indicator set says which indicators apply, and sets
+// their thresholds. [IndicatorSet] returns the sets that are shipped with motcua. All districts use the same set, so
+// that no district can choose how it is inspected.
+//
+// To supply your own set, start from the YAML file of a shipped set; cmd/motcua/docs/reference/findings.md links to
+// these files. Parse your file with [ReadIndicatorSet], and return the result from engine.Config.Indicators.
 //
 // # Errors
 //
-// Each method of Client names the right that it needs; [auth.Rights] says who has it. Besides the errors that it
-// lists, a method returns [errs.ErrUnauthenticated] if the caller is not known, [errs.ErrDenied] if the caller
-// lacks the right, and [errs.ErrUnavailable] if the store cannot be reached.
+// Each method of Client documents the right that it needs, and [auth.Rights] says who has that right. Besides the
+// errors that it lists, a method returns [errs.ErrUnauthenticated] if the caller is not known, [errs.ErrDenied] if the
+// caller lacks the right, and [errs.ErrUnavailable] if the store cannot be reached.
 package report

@@ -6,11 +6,12 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator/shipped"
 )
 
-// IndicatorSet returns a shipped indicator framework:
+// IndicatorSet returns one of the built-in indicator sets. An indicator set holds the rules that detect problems in
+// journals, such as buck-passing or idle cases. The names are:
 //
-//   - "standard" is for the engine's own cases;
-//   - "general" is the same without Vietnamese law;
-//   - "logs" is for the event logs of other systems.
+//   - "standard", for cases that this engine runs;
+//   - "general", which is the same without the references to Vietnamese law;
+//   - "logs", for event logs from other systems.
 //
 // An empty name means "standard". Any other name gives an errs.ErrNotFound. The result is shared and immutable.
 func IndicatorSet(name string) (*finding.IndicatorSet, error) {
@@ -22,8 +23,9 @@ func IndicatorSet(name string) (*finding.IndicatorSet, error) {
 	return f, nil
 }
 
-// ReadIndicatorSet parses and checks the YAML text of an indicator framework. file is used only in error messages. The
-// error is a *source.Error with all problems.
+// ReadIndicatorSet parses and validates an indicator set (the rules that detect problems in journals) from the YAML
+// text in b. The file name is used only in error messages. If the text is invalid, the error is a *source.Error that
+// lists all the problems.
 func ReadIndicatorSet(file string, b []byte) (*finding.IndicatorSet, error) {
 	return shipped.Read(file, b)
 }

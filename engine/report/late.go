@@ -9,17 +9,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// lateCase is an open case in which an office is late.
+// lateCase is an open case that has missed the applicant's due date or the time limit of a step. It holds both the
+// case's summary and the loaded case.
 type lateCase struct {
 	view.Case
 	own *presenter.Case
 }
 
-// addLate counts the late cases again from the cases themselves, where that is cheap: a summary calls a case overdue
-// only once its timer has fired. For a single district it also lists the most urgent ones.
+// addLate refreshes each district's numbers of overdue cases and of cases with a late step. It reads the cases
+// themselves, because a stored summary shows a case as overdue only after its timer has fired. In an overview of
+// several districts, a district with many late cases keeps its stored numbers, because reading them all would be too
+// slow.
+//
+// For a single district, addLate also lists the most urgent cases in o.doc.AnyOverdue.
 func (o *overview) addLate(ctx context.Context) error {
 	o.doc.AnyOverdue = []view.OverdueCase{}
-	if o.activity != nil { // it has read all open cases
+	if o.activity != nil { // a single district, whose open cases addActivity has already read
 		o.doc.Districts[0].divideLate(o.activity.late)
 		slices.SortFunc(o.activity.late, o.compareLate)
 		return o.addMostUrgent(ctx, o.activity.late)
@@ -41,7 +46,8 @@ func (o *overview) addLate(ctx context.Context) error {
 	return nil
 }
 
-// lateCases returns the late cases of a district, in no order. It builds no history.
+// lateCases returns a district's open cases that have missed the applicant's due date or the time limit of a step, in
+// no particular order. It does not compute the cases' histories.
 func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase, error) {
 	var cases []*lateCase
 	query := view.Query{AnyOverdue: true, Open: true, Order: view.ByDue}
@@ -52,15 +58,18 @@ func (o *overview) lateCases(ctx context.Context, district string) ([]*lateCase,
 	return cases, err
 }
 
-// compareLate puts the more urgent case first. Of two that are due to their applicants at the same time, that is the one
-// whose step ran out first. Ids break ties, so that the order does not depend on how the cases were read.
+// compareLate orders late cases, most urgent first, as [view.CompareUrgency] does. In a tie, the case with the earliest
+// due date of any kind comes first, such as the case whose step became late first. Remaining ties are broken by id, so
+// that the order is deterministic.
 func (o *overview) compareLate(a, b *lateCase) int {
 	byUrgency := view.CompareUrgency(&a.Case, &b.Case, o.At)
 	byDue := presenter.CompareTimes(deref(a.EarliestDue), deref(b.EarliestDue))
 	return cmp.Or(byUrgency, byDue, cmp.Compare(a.ID, b.ID))
 }
 
-// divideLate sets ResultOverdue and StepLate from all late cases of the district.
+// divideLate splits a district's late cases into two counts. It sets d.StepLate to the number that are late only in a
+// step, and d.ResultOverdue to the number that are past the applicant's due date. The list must contain all of the
+// district's late cases.
 func (d *DistrictCount) divideLate(cases []*lateCase) {
 	d.StepLate = 0
 	for _, c := range cases {
@@ -71,17 +80,19 @@ func (d *DistrictCount) divideLate(cases []*lateCase) {
 	d.ResultOverdue = len(cases) - d.StepLate
 }
 
-// addMostUrgent lists the first late cases of a single district. The cases must be sorted by urgency.
+// addMostUrgent appends the most urgent late cases of a single district to the overview's list, o.doc.AnyOverdue. The
+// cases must already be sorted with the most urgent first.
 func (o *overview) addMostUrgent(ctx context.Context, cases []*lateCase) error {
-	// The list is a short sample, unless the caller has asked for the urgent cases in order to work through them.
+	// A caller who asks for urgent cases wants to work through them, and gets a longer list than the usual short
+	// sample.
 	limit := maxOverdue
 	if o.query.Urgent {
 		limit = maxUrgentOverdue
 	}
 
 	for _, c := range cases[:min(len(cases), limit)] {
-		// Overdue names the parties that share the delay. One may be a unit of another district to which the case has
-		// sent a request, so those districts are loaded first.
+		// The Overdue method names the parties that caused the delay. The case may have sent a request to a unit of
+		// another district, so load such districts first.
 		if err := o.Read.AddOthers(ctx, c.own); err != nil {
 			return err
 		}

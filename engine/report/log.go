@@ -17,22 +17,24 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// rowPage is how many case rows are read at a time.
+// rowPage is the number of cases that are loaded from the store in one read.
 const rowPage = 500
 
-// logQuery selects the cases of one district's log that were open, or got an entry, in a period.
+// logQuery selects the cases that a report must read from one district's log. A case is selected if it was open during
+// the report's period, or got a new journal entry then.
 type logQuery struct {
 	district string
 	// from and to bound the period, both inclusive. A zero from selects the whole log.
 	from, to time.Time
-	// withLater adds the cases that were opened after the period, but on which its counts depend: those that are open
-	// now, and those that count from a receipt in the period or before it.
+	// withLater also selects cases that were opened after the period, but that affect its counts. These are the cases
+	// that are open now, and the cases whose application was received by the end of the period.
 	withLater        bool
 	withConfidential bool
 }
 
-// readLog visits the whole journals of the selected cases, and possibly of others, in the order of the log. It leaves
-// out confidential cases, unless the query asks for them, and damaged ones, which the response then names.
+// readLog calls visit for every journal entry of the cases that the query selects, in the order of the district's log.
+// It may visit other cases too. Confidential cases are skipped unless the query asks for them. Cases with damaged
+// journals are skipped, and are reported in the response.
 func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID, *journal.Entry) error) error {
 	// Bring the cases up to the time of the call, so that the figures include timers that are due but have not fired.
 	if err := c.ProjectDistrict(ctx, query.district); err != nil {
@@ -46,8 +48,8 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 			return err
 		}
 
-		// Only the first entry of a case has an Opening. It decides for the whole journal, because no migration changes
-		// whether a case is confidential.
+		// Only the first entry of a case has an Opening. Checking it is enough, because a migration to another
+		// procedure version never changes whether a case is confidential.
 		if entry.Opening != nil && !query.withConfidential {
 			version, err := c.Node.Machines.Pinned(ctx, &entry)
 			if err != nil {
@@ -65,9 +67,9 @@ func (c *call) readLog(ctx context.Context, query logQuery, visit func(uuid.UUID
 	})
 }
 
-// readRecords visits the records of the selected cases. It visits the whole log if the period has no start, or if the
-// summaries, by which it selects the cases, are absent or obsolete. Either way it leaves out the cases that it finds to
-// be damaged.
+// readRecords calls visit for every stored journal record of the cases that the query selects. It uses the stored case
+// summaries to find those cases. If the summaries are unusable or the period has no start, it visits the district's
+// whole log instead. Cases with damaged journals are always skipped.
 func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store.Record) error) error {
 	reader := periodReader{logQuery: query, store: c.Store, visit: visit, cases: map[uuid.UUID]*selectedCase{}}
 	hasSummaries, err := c.hasSummaries(ctx, query.district)
@@ -78,7 +80,7 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 		return c.streamSound(ctx, &reader)
 	}
 
-	// The summaries of these cases may be missing or behind, so their journals must decide.
+	// The summaries of these cases may be missing or out of date, so they are selected from their journals.
 	unsummarised, err := c.Node.Summaries.Unsummarised(ctx, query.district)
 	if err != nil {
 		return err
@@ -96,7 +98,8 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 	return reader.read(ctx)
 }
 
-// hasSummaries reports whether a log has usable summaries. It has none as of a past time, or while they are rebuilt.
+// hasSummaries reports whether the stored summaries of a district's cases can be used to select cases for a report. It
+// returns false if the call is about a past time, or while the summaries are being built or rebuilt.
 func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) {
 	logs, err := c.Node.Scheduler.Progress(ctx, district)
 	if err != nil {
@@ -113,11 +116,11 @@ func (c *call) hasSummaries(ctx context.Context, district string) (bool, error) 
 	return !isObsolete, nil
 }
 
-// endOfLog is a position beyond every record.
+// endOfLog is a log position that is greater than the position of any record.
 const endOfLog = math.MaxInt64
 
-// periodReader reads the cases of a logQuery. It streams the part of the log that was written in the period, and takes
-// their earlier and later records from their journals.
+// periodReader reads the journals of the cases that a report needs for a period, without reading the district's whole
+// log. Fill the cases map with selectBySummaries and selectByJournals, and then call read.
 type periodReader struct {
 	logQuery
 	store store.Store
@@ -125,22 +128,29 @@ type periodReader struct {
 	cases map[uuid.UUID]*selectedCase
 }
 
-// selectedCase is a case that a periodReader reads.
+// selectedCase describes a case that a report needs, and tracks how much of its journal has been read.
 type selectedCase struct {
 	opened time.Time
-	// isFiled is set if the case is known not to be a child, whose opening may be written long after its time.
+	// isFiled is true if the case is known not to be a child case. Only such a case's opening can be used to locate a
+	// time in the district's log, because a child case's opening may be written long after its timestamp.
 	isFiled bool
-	// length is the number of its records when it was selected, and visited the number that have been visited.
+	// length is the number of records that the journal had when the case was selected. visited is the number of records
+	// that have been visited so far.
 	length, visited int64
 }
 
-// selectBySummaries selects the cases that are open, and those that were received by the end of the period and have
-// changed since it began. Those opened after the period count only with withLater.
+// selectBySummaries uses the stored case summaries to find the cases that a report needs, and adds them to r.cases. It
+// selects:
+//
+//   - the cases that are open now
+//   - the cases that were received by the end of the period, and have changed since the period began
+//
+// Cases that were opened after the period are left out unless r.withLater is set.
 func (r *periodReader) selectBySummaries(ctx context.Context) error {
 	byEndOfPeriod := store.TimeRange{Until: r.to.Add(calendar.Tick)}
 
-	// An open case is selected whatever its receipt, because a report also counts the cases that are late now. The
-	// second query includes open cases, so that it finds any of the period that changes while the first is read.
+	// The first query ignores the time of receipt, because a report also counts the cases that are late now. The second
+	// query includes open cases, so that it finds any case of the period that changed while the first query ran.
 	queries := []store.SummaryQuery{
 		{Status: store.Open, Order: store.ByDue},
 		{Changed: store.TimeRange{From: r.from}, Received: byEndOfPeriod, Order: store.ByChange},
@@ -156,7 +166,7 @@ func (r *periodReader) selectBySummaries(ctx context.Context) error {
 				return err
 			}
 
-			// The summary of a confidential case does not say whether it is a child, so it may be one.
+			// The summary of a confidential case does not say whether it is a child case, so assume that it may be.
 			isFiled := !summary.Group().IsChild() && !summary.Group().IsConfidential()
 			r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
 		}
@@ -164,7 +174,8 @@ func (r *periodReader) selectBySummaries(ctx context.Context) error {
 	return nil
 }
 
-// selectByJournals selects among the cases that their summaries cannot decide.
+// selectByJournals loads the journals of the given cases, and adds the cases that match the query to r.cases. It is
+// used for cases whose stored summaries are missing or out of date.
 func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) error {
 	for page := range slices.Chunk(ids, rowPage) {
 		stored, err := r.store.Load(ctx, store.Keys(r.district, page))
@@ -175,8 +186,9 @@ func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) er
 		for i, id := range page {
 			folded, err := record.Fold(&stored[i])
 			if err != nil {
-				// The journal is damaged or lost. The case is selected all the same, so that deselectDamaged checks it.
-				// If it passes that check, this length keeps read from skipping it.
+				// The journal is damaged or lost. Select the case anyway, so that deselectDamaged can report it. If
+				// deselectDamaged finds no damage, the huge length makes r.read load the journal instead of skipping
+				// it.
 				r.cases[id] = &selectedCase{length: math.MaxInt64}
 				continue
 			}
@@ -188,7 +200,9 @@ func (r *periodReader) selectByJournals(ctx context.Context, ids []uuid.UUID) er
 	return nil
 }
 
-// selects reports whether the query selects a case.
+// selects reports whether a report needs the case for the query's period. A case that was opened by the end of the
+// period is needed if it is still open, or has changed since the period began. For cases that were opened after the
+// period, see logQuery.withLater.
 func (q *logQuery) selects(c *casefile.Case) bool {
 	if !c.Opened.After(q.to) {
 		return !c.Ended() || !c.At.Before(q.from)
@@ -196,12 +210,14 @@ func (q *logQuery) selects(c *casefile.Case) bool {
 	return q.withLater && (!c.Ended() || !c.CountsFrom().After(q.to))
 }
 
-// read visits the records of the selected cases. To save a read of the store for each case, it streams the part of the
-// log that was written in the period, and takes the records before and after that part from the journals.
+// read calls r.visit for every journal record of the cases in r.cases, keeping each journal in order.
+//
+// Loading every journal separately would be slow. Most of the records were written during the report's period, so read
+// scans that stretch of the district's log. It loads individual journals only for the earlier and later records.
 func (r *periodReader) read(ctx context.Context) error {
 	firstID, first := r.firstFiled()
 	if first == nil {
-		// No opening marks where the period begins in the log, so every case is read from its journal.
+		// No case's opening shows where the period begins in the log, so load every case from its journal.
 		return r.readJournals(ctx, endOfLog, func(*selectedCase) bool { return true })
 	}
 
@@ -210,8 +226,8 @@ func (r *periodReader) read(ctx context.Context) error {
 		return err
 	}
 
-	// The log is in the order of time only to within LogSkew, so a case that was opened
-	// a little after the first one may still come before it.
+	// The log can be out of time order by up to LogSkew, so a case that was opened a little after the first case may
+	// still precede it in the log.
 	mayStartEarlier := func(c *selectedCase) bool { return c.opened.Before(first.opened.Add(history.LogSkew)) }
 	if err := r.readJournals(ctx, start, mayStartEarlier); err != nil {
 		return err
@@ -225,13 +241,15 @@ func (r *periodReader) read(ctx context.Context) error {
 	return r.readJournals(ctx, endOfLog, hasUnvisitedRecords)
 }
 
-// firstFiled returns the first selected case that was filed since the period began, or nil.
+// firstFiled returns the first case in r.cases that was opened since the period began, or nil if there is none. The
+// opening of that case shows where the period begins in the district's log. Cases that may be child cases are ignored,
+// because their openings can be written to the log late.
 func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
 	for id, c := range r.cases {
 		if !c.isFiled || c.opened.Before(r.from) {
 			continue
 		}
-		// Ids break ties, so that the result does not depend on the order of the map.
+		// Break ties by id, so that the result does not depend on the iteration order of the map.
 		if first == nil || cmp.Or(c.opened.Compare(first.opened), slices.Compare(id[:], firstID[:])) < 0 {
 			firstID = id
 			first = c
@@ -240,13 +258,15 @@ func (r *periodReader) firstFiled() (firstID uuid.UUID, first *selectedCase) {
 	return firstID, first
 }
 
-// isLaterOpening reports whether a record opens a case so long after the period that no record of the period follows.
+// isLaterOpening reports whether a scan of the district's log has passed the end of the period and can stop at rec.
+// This is true if rec opens a case at least [history.LogSkew] after the period. The margin is needed because the log is
+// only roughly in time order.
 func (r *periodReader) isLaterOpening(rec store.Record) bool {
 	if rec.Seq != 1 {
 		return false
 	}
 
-	// Damage tells nothing about the time. It is reported if the case is a selected one.
+	// A damaged record gives no time, so keep scanning. The damage is reported elsewhere if the case is selected.
 	opening, err := record.DecodeEntry(rec)
 	if err != nil {
 		return false
@@ -254,7 +274,8 @@ func (r *periodReader) isLaterOpening(rec store.Record) bool {
 	return !opening.At.Before(r.to.Add(history.LogSkew))
 }
 
-// openingPosition returns the position of a case's first record, or endOfLog if the case is newer than the call.
+// openingPosition returns the position of a case's first record in the district's log. It returns endOfLog if the case
+// was opened after the time of the call, and so has no visible record.
 func (r *periodReader) openingPosition(ctx context.Context, id uuid.UUID) (int64, error) {
 	for rec, err := range r.store.Journal(ctx, r.district, id, 0) {
 		return rec.Position, err
@@ -262,7 +283,8 @@ func (r *periodReader) openingPosition(ctx context.Context, id uuid.UUID) (int64
 	return endOfLog, nil
 }
 
-// stream visits the records from the position start, and stops before the first for which isEnd is true.
+// stream calls visit for each record of the district's log, beginning at position start. It stops before the first
+// record for which isEnd returns true.
 func (r *periodReader) stream(
 	ctx context.Context, start int64, isEnd func(store.Record) bool, visit func(store.Record) error,
 ) error {
@@ -280,7 +302,8 @@ func (r *periodReader) stream(
 	return nil
 }
 
-// visitIfNext visits a record if it is the next one of a selected case.
+// visitIfNext passes a log record to r.visit if the record belongs to a case in r.cases and is the next unvisited
+// record of that case. Other records are ignored, so that each journal is visited once and in order.
 func (r *periodReader) visitIfNext(rec store.Record) error {
 	c := r.cases[rec.Case]
 	if c == nil || rec.Seq != c.visited+1 {
@@ -290,7 +313,9 @@ func (r *periodReader) visitIfNext(rec store.Record) error {
 	return r.visit(rec)
 }
 
-// readJournals visits the remaining records of some selected cases before a position, in the order of the log.
+// readJournals loads the journals of the cases in r.cases for which isWanted returns true. It passes their unvisited
+// records to r.visit, in the order of the district's log. The end parameter is a position in that log; records at or
+// after it are left for later.
 func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted func(*selectedCase) bool) error {
 	var wanted []uuid.UUID
 	for id, c := range r.cases {
@@ -315,7 +340,7 @@ func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted fun
 		}
 	}
 
-	// takeRecords may give two records of a case the same position, and a stable sort keeps them in their order.
+	// Use a stable sort, because takeRecords may give two records of a case the same position.
 	slices.SortStableFunc(records, func(a, b store.Record) int { return cmp.Compare(a.Position, b.Position) })
 	for _, rec := range records {
 		if err := r.visit(rec); err != nil {
@@ -325,14 +350,19 @@ func (r *periodReader) readJournals(ctx context.Context, end int64, isWanted fun
 	return nil
 }
 
-// takeRecords returns the records of a case before a position that are not visited yet, and counts them as visited.
+// takeRecords returns the records of the case's stored journal that have not been visited yet, and marks them as
+// visited. The end parameter is a position in the district's log; records at or after it are left for later. If
+// takeRecords returns the last readable record of a damaged journal, it also returns an error that describes the
+// damage.
 func (c *selectedCase) takeRecords(stored *store.Loaded, end int64) (records []store.Record, err error) {
 	var position int64
 	for _, rec := range stored.Journal {
 		if rec.Seq <= c.visited {
 			continue
 		}
-		// A projected timer may have a lower position than an entry that was committed during the call.
+		// Keep positions from decreasing, because the caller sorts the records by position. A timer that is due but has
+		// not fired gets a simulated entry in memory. That entry may have a lower position than an earlier entry that
+		// was committed during the call.
 		position = max(position, rec.Position)
 		if position >= end {
 			return records, nil

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// passedCases counts the cases of buck-passing by their day and their passers.
+// passedCases counts the cases that have a finding of buck-passing. Its key combines the date on which a case was
+// received with the districts that the findings name.
 type passedCases map[record.Passing]int
 
 func (p passedCases) add(n int, passing record.Passing) {
@@ -32,7 +33,11 @@ func (p passedCases) addTotals(byDistrict map[string][]*total) {
 	}
 }
 
-// countsFor returns the counts of a lineage or, given none, of the total.
+// countsFor returns one district's daily numbers of buck-passing cases: cases that it sent on or back instead of
+// dealing with them. Explained and unexplained cases are counted separately.
+//
+// The arguments are the ids of the district and of any districts that were merged into it. With no arguments, countsFor
+// counts every case once, whoever passed it on.
 func (p passedCases) countsFor(lineage ...string) dailyCounts {
 	daily := dailyCounts{}
 	for passing, n := range p {
@@ -50,8 +55,12 @@ func (d dailyCounts) addPassed(n int, passing record.Passing, lineage ...string)
 	}
 }
 
-// readPassed returns the cases of buck-passing in all districts on which the caller may report. Even the overview of
-// one district needs them, because its offices may have passed the cases of others.
+// readPassed counts the cases of buck-passing, in which an office sent a case on or back instead of dealing with it. It
+// covers all districts on which the caller may report.
+//
+// Even the overview of one district must read the other districts, because this district's offices may have passed on
+// cases that are stored there. If the other districts are unavailable or corrupt, readPassed leaves them out without an
+// error.
 func (o *overview) readPassed(ctx context.Context) (passedCases, error) {
 	passed := passedCases{}
 	passed.addTotals(o.totals)
@@ -68,8 +77,11 @@ func (o *overview) readPassed(ctx context.Context) (passedCases, error) {
 	return passed, nil
 }
 
-// totalsOfOthers returns the totals of the other districts on which the caller may report. It makes a call of its own,
-// so that the overview names neither those that are missing nor their damaged cases.
+// totalsOfOthers returns the summed case statistics of all other districts on which the caller may report, keyed by
+// district. The overview of a single district needs them to find other districts' cases that its own offices passed on.
+//
+// The statistics are read in a separate call, so that this overview does not report the outages and damaged cases of
+// those districts.
 func (o *overview) totalsOfOthers(ctx context.Context) (map[string][]*total, error) {
 	ctx, call, err := o.client.begin(ctx, core.Query)
 	if err != nil {
@@ -106,8 +118,9 @@ func (o *overview) totalsOfOthers(ctx context.Context) (map[string][]*total, err
 	return others.totals, nil
 }
 
-// isScopedToDistrict reports whether the overview was asked for one district, or is read from the audit copy of one.
-// Both must show only the buck-passing that names the district.
+// isScopedToDistrict reports whether the overview is restricted to one district. This is true if the caller asked for
+// one district, or if the database is a copy of one district that was made for an audit. Such an overview counts only
+// the cases that this district is blamed for passing on, and shows no total for all districts.
 func (o *overview) isScopedToDistrict(ctx context.Context) (bool, error) {
 	if o.Within != "" {
 		return true, nil
@@ -119,7 +132,9 @@ func (o *overview) isScopedToDistrict(ctx context.Context) (bool, error) {
 	return info.ForAudit, err
 }
 
-// setPassedInAll replaces the sums of the districts' buck-passing, which lack outside bodies and may have a case twice.
+// setPassedInAll sets the overview's total numbers of buck-passing cases (cases that were sent on instead of being
+// dealt with), for the period and for each week. Adding up the districts' numbers would not do. The sum would omit
+// cases that outside bodies passed on, and would count a case twice if two districts are blamed for it.
 func (o *overview) setPassedInAll(passed passedCases) {
 	period, weeks := o.sumCounts(passed.countsFor())
 	o.doc.Passed = &auditview.Passed{BuckPassing: int64(period.BuckPassing), Explained: int64(period.Explained)}

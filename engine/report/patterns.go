@@ -17,8 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// addPatterns adds the units of a district in which a habit, a pattern over many cases, was found in the period. It also
-// excludes from praise each of those units.
+// addPatterns searches the overview's period for suspicious patterns across many cases of a district, such as handling
+// easy cases first. It adds the findings to o.doc.Families, grouped by unit. It also records those units in o.blamed,
+// so that the overview does not praise them.
 func (o *overview) addPatterns(ctx context.Context, district string) error {
 	family := o.doc.Family(finding.OfficePatterns)
 	surveyed, err := o.newSurvey(ctx, o.described[district], &finding.Survey{})
@@ -31,8 +32,8 @@ func (o *overview) addPatterns(ctx context.Context, district string) error {
 
 	found, err := o.findOrReuse(ctx, district, surveyed)
 	if errors.Is(err, store.ErrCorrupt) {
-		// readLog leaves out the journals with a lost or altered entry, but one that passes that check may still be
-		// unreadable. That must not make the whole overview fail.
+		// readLog skips journals with a lost or altered entry, but a journal that passes that check may still be
+		// unreadable. Omit these findings rather than fail the whole overview.
 		family.IsOmitted = true
 		return nil
 	}
@@ -47,21 +48,25 @@ func (o *overview) addPatterns(ctx context.Context, district string) error {
 	return nil
 }
 
-// patternsTTL is how long the habits of a busy district are kept, because its log is too costly to read at every call.
+// patternsTTL is how long the findings about patterns across a busy district's cases are cached. Such a district's log
+// is too costly to read for every overview.
 const patternsTTL = 15 * time.Minute
 
-// keptPatterns are the findings about a district's offices, as of readAt. Calls share them, so they must not be changed.
+// keptPatterns is a cache entry. It holds the findings about patterns across a district's cases for one period, as
+// computed at readAt. Entries are shared between calls, so they must not be modified.
 type keptPatterns struct {
 	found  []finding.OfficeFinding
 	period view.Period
 	readAt time.Time
 }
 
-// findOrReuse is findInOffices with a cache, which an overview of the past does not use.
+// findOrReuse returns the suspicious patterns across a district's cases in the overview's period, such as handling easy
+// cases first. The search can be slow, so its result is cached for patternsTTL if it read more than maxFreshReads
+// journal entries. The cache describes the present, so an overview of a past time bypasses it.
 func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) ([]finding.OfficeFinding, error) {
 	shared := cache.Shared[string, keptPatterns](&o.Today.Node.Caches)
 	last, ok := shared.Get(district)
-	// Without Abs, a value would outlast patternsTTL after the clock is set back.
+	// Without Abs, a cache entry would outlast patternsTTL after the system clock is set back.
 	isCurrent := ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < patternsTTL
 	if isCurrent && !o.isOfPast() {
 		return last.found, nil
@@ -77,8 +82,9 @@ func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) 
 	return found, nil
 }
 
-// findInOffices returns the findings about offices that a report on the survey's period has, and the number of entries
-// that it has read.
+// findInOffices searches for suspicious patterns across many cases, such as a unit that handles easy cases first. The
+// survey specifies the district and the period. The search also covers the districts that were merged into that
+// district. It returns the findings and the number of journal entries that it read.
 func (c *call) findInOffices(ctx context.Context, s *survey) (found []finding.OfficeFinding, entries int, err error) {
 	addEntry := func(id uuid.UUID, entry *journal.Entry) error {
 		entries++
@@ -98,7 +104,8 @@ func (c *call) findInOffices(ctx context.Context, s *survey) (found []finding.Of
 	return s.Offices, entries, nil
 }
 
-// patterns describes some findings by unit.
+// patterns converts findings about patterns across cases to their display form, and groups them by unit. The units are
+// in order of first appearance.
 func (s *survey) patterns(found []finding.OfficeFinding) []UnitPatterns {
 	var units []UnitPatterns
 	for _, f := range found {

@@ -13,38 +13,43 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ReportQuery selects the content and the form of a report.
+// ReportQuery selects the cases and the period of a report, and says how much detail to show when the report is
+// rendered as text.
 type ReportQuery struct {
-	// Unit and Procedure restrict the report. Each is an id or a title; empty means all. Confidential
-	// cases count only if an auditor names their procedure.
+	// Unit and Procedure restrict the report to one unit or one procedure. Each is an id or a title, or empty for all.
+	// Confidential cases count only if an auditor names their procedure.
 	Unit, Procedure string
-	// From and To bound the period. Each is a time or a whole date, local to the district. Empty means from the beginning
-	// and until now.
+	// From and To bound the period. Each is a date such as "2026-03-09", or a date and time, in the district's time
+	// zone. A date includes the whole day. An empty From means the beginning of the history, and an empty To means now.
 	From, To string
-	// Owner is a unit or an officer for whom to report time accounts.
+	// Owner is the id of a unit or an officer. If it is set, the report shows how much of each case's time that unit or
+	// officer spent.
 	Owner string
-	// Indicators, if set, replaces the district's own framework.
+	// Indicators, if not nil, replaces the district's indicator set: the rules that detect problems such as
+	// buck-passing.
 	Indicators *finding.IndicatorSet
-	// Top is the number of lines that the text shows of each list.
+	// Top is the number of items that the text form shows from each long list.
 	Top int
-	// All makes the text show every finding, even those that still await an answer, and the manifestations.
+	// All makes the text form show every finding, even findings that still await an answer, and the counts by kind of
+	// misconduct.
 	All bool
-	// Progress, if set, is called before a district's log is read. The function it returns
-	// receives the number of entries read so far, and 0 at the end.
+	// Progress, if not nil, is called before each district's log is read. It returns a callback, which is called
+	// periodically with the number of entries read so far, and with 0 at the end.
 	Progress func(district string) func(entries int)
 }
 
-// Report analyses the logs of one or more districts over a period. Its texts are in the
-// requested language, and its seconds are working time.
+// Report holds the case counts and the findings (suspicious patterns, such as buck-passing) of one or more districts
+// over a period. Its texts are in the requested language, and its durations are in seconds of working time.
 type Report struct {
 	Districts []DistrictReport `json:"districts"` // the report of each district
 	AsOf      view.AsOf        `json:"as_of"`     // the time and the log positions that the response reflects
 
-	// Query says how much the text shows.
+	// Query is the query that produced the report. It says how much detail the text form shows.
 	Query ReportQuery `json:"-"`
 }
 
-// HasFindings reports whether any finding is at least as serious as least.
+// HasFindings reports whether the report has any finding (a suspicious pattern in the journals) of the given severity
+// or a more serious one.
 func (r Report) HasFindings(least finding.Severity) bool {
 	serious := view.Severities[:slices.Index(view.Severities, least)+1]
 	isSeriousCase := func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }
@@ -55,15 +60,19 @@ func (r Report) HasFindings(least finding.Severity) bool {
 	})
 }
 
-// Report returns the findings and counts of a period, for the client's district or, if the client has none, for all
-// districts on which the caller may report. A district that lacks the unit or the owner that the query names is left
-// out. The report quotes the answers to findings if the caller may read them.
+// Report returns the case counts of a period, and its findings: suspicious patterns, such as passing a case on instead
+// of dealing with it. Officers can respond to a finding, and the report quotes their answers if the caller may read
+// them.
 //
-// Report reads the journals of the cases that are open, or were active between the start of the period's first quarter
-// and the end of the period. Without a start, or without usable summaries, it reads a district's whole log.
+// The report covers the client's district. If the client has no district, it covers all districts on which the caller
+// may report. If the query names a unit or an owner, districts that do not have them are left out.
 //
-// It needs the right [auth.OpReport]. It returns [errs.ErrInvalid] if the period is malformed or ends before it
-// starts, or if no district has the unit, owner and procedure that the query names.
+// Report reads the journals of the open cases. It also reads those of the cases that were active between the start of
+// the period's first calendar quarter and the end of the period. If the period has no start, or the stored case
+// summaries are unusable, it reads each district's whole log.
+//
+// It needs the right [auth.OpReport]. It returns [errs.ErrInvalid] if the period is malformed or ends before it starts,
+// or if no district has the unit, owner and procedure that the query names.
 func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	ctx, call, err := c.begin(ctx, core.Query)
 	if err != nil {
@@ -74,7 +83,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		return Report{}, err
 	}
 
-	// The two empty filters are the state and the officer, by which a report cannot be restricted.
+	// The two empty arguments are the filters by state and by officer, which a report does not have.
 	err = call.Find.ResolveFilters(ctx, call.Within, &query.Procedure, new(""), &query.Unit, new(""))
 	if err != nil {
 		return Report{}, err
@@ -109,7 +118,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		doc.Districts = append(doc.Districts, part)
 	}
 
-	// Some of the districts may lack what the query names. Only if all do is the query wrong.
+	// Some districts may lack the unit, owner or procedure. The query is invalid only if no district matches.
 	if !filtersMatch {
 		asked := strings.TrimSpace(query.Unit + " " + query.Owner + " " + query.Procedure)
 		return Report{}, errs.New(errs.ErrInvalid, "no district has a unit, role or procedure that matches «%s»", asked).About(errs.NounUnit)
@@ -122,15 +131,16 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 	return doc, nil
 }
 
-// matchesProcedureFilter reports whether the query names no procedure, or one that the district has run or of which
-// the survey has counted cases.
+// matchesProcedureFilter reports whether the procedure in the report's query is known in this district: the district
+// has run it, or cases of it were counted. It also returns true if the query names no procedure.
 func (s *survey) matchesProcedureFilter() bool {
 	name := s.query.Procedure
 	return name == "" || len(s.Sum.Procedures) > 0 || lastVersion(s.District, name) > 0
 }
 
-// ownerIn looks an id up among the present and former units of a district, first as a unit and then as an officer. It
-// returns the zero Owner if the id is neither.
+// ownerIn resolves the id in [ReportQuery.Owner], which names the unit or officer whose time a report should show. It
+// tries the id first as a unit of the district, and then as an officer of a present or former unit. It returns the zero
+// Owner if the id is neither.
 func ownerIn(d *presenter.District, id string) finding.Owner {
 	if d.Unit(id) != nil {
 		return finding.Owner{Unit: id}
@@ -146,8 +156,9 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 	return finding.Owner{}
 }
 
-// completeReport adds what no log shows: the dependency cycles, in which nobody can obtain a document because
-// procedures require each other's results.
+// completeReport fills in doc.Cycles, which lists the procedures that depend on each other in a circle. For example, if
+// permit A requires permit B and B requires A, nobody can obtain either. This is the only part of a district's report
+// that does not come from journals.
 func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
 	for _, run := range s.runs {
 		isAskedFor := s.query.Procedure == "" || s.query.Procedure == run.Name

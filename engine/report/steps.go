@@ -7,17 +7,22 @@ import (
 	"github.com/motcua/motcua/engine/internal/attribution"
 )
 
-// Steps adds up what a unit did in the cases that count in a period. A case counts on the day of the first due date
-// that it missed, or else on that of its result or ending. All its time counts then, whenever it was spent.
+// Steps totals a unit's work on the cases of a period, and its overruns: working time beyond a step's time budget. Only
+// overruns that contributed to a missed due date are included.
+//
+// A late case belongs to the period in which it first missed a due date. Any other case belongs to the period in which
+// it got its result or ended. All of a case's time counts in that period, whenever it was spent.
 type Steps struct {
-	Count int `json:"steps"` // the number of steps in which the unit had a part; all visits to a step of a case are one
-	// Over is how many of them took longer than they were allowed. Each counts by the unit's fraction of its excess.
+	// the number of steps that the unit worked on; repeated visits of a case to a step count as one
+	Count int `json:"steps"`
+	// Over is the number of those steps that had an overrun, weighted by the unit's part in it. For example, causing
+	// half of one step's overrun adds 0.5.
 	Over float64 `json:"steps_over"`
-	// OverrunSeconds is the working time beyond the limits that is charged to the unit and its officers.
+	// OverrunSeconds is the total overrun that is charged to the unit and its officers.
 	OverrunSeconds int64 `json:"overrun_seconds"`
 }
 
-// stepsOf describes the amounts of a unit.
+// stepsOf converts a unit's accumulated amounts to the form used in responses.
 func stepsOf(sum attribution.Amounts) Steps {
 	return Steps{Count: int(sum.Count), Over: fromMillionths(sum.Over), OverrunSeconds: seconds(sum.Overrun)}
 }
@@ -26,7 +31,8 @@ func fromMillionths(n int64) float64 { return float64(n) / attribution.Whole }
 
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 
-// compareSteps puts the unit with more excess first, and then the one with more steps.
+// compareSteps orders units by overrun (time beyond their time budgets), largest first. Ties go to the unit that worked
+// on more steps.
 func compareSteps(a, b Steps) int {
 	return cmp.Or(cmp.Compare(b.OverrunSeconds, a.OverrunSeconds), cmp.Compare(b.Count, a.Count))
 }

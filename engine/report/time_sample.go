@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// timeSample collects the times that a step took, and the allowances that it had.
+// timeSample collects how long a step took in different cases, and how much time was allowed for it.
 type timeSample struct {
 	times   []time.Duration
-	budgets map[time.Duration]int // how often each was given
+	budgets map[time.Duration]int // how often each time budget occurred
 }
 
 func (s *timeSample) add(used time.Duration) { s.times = append(s.times, used) }
@@ -22,7 +22,8 @@ func (s *timeSample) addBudget(allowed time.Duration) {
 	s.budgets[allowed]++
 }
 
-// describe returns the percentiles of the sample, and its commonest allowance.
+// describe returns the median and the 90th percentile of the collected durations, and the most common time budget. A
+// field of the result is nil if there is no data for it.
 func (s *timeSample) describe() StepTimes {
 	described := StepTimes{Measured: len(s.times)}
 	if len(s.times) > 0 {
@@ -32,7 +33,8 @@ func (s *timeSample) describe() StepTimes {
 	}
 
 	if len(s.budgets) > 0 {
-		// Of equally common allowances MaxFunc returns the first. That is the shortest, and so the least extended.
+		// In a tie MaxFunc returns the first budget, so sort the shortest first. That is the budget with the fewest
+		// extensions.
 		shortestFirst := slices.Sorted(maps.Keys(s.budgets))
 		byFrequency := func(a, b time.Duration) int { return cmp.Compare(s.budgets[a], s.budgets[b]) }
 		described.AllowedSeconds = new(seconds(slices.MaxFunc(shortestFirst, byFrequency)))
@@ -40,8 +42,8 @@ func (s *timeSample) describe() StepTimes {
 	return described
 }
 
-// nearestRank returns the least of some sorted times that at least a percentage of them do not exceed. There must be
-// at least one.
+// nearestRank returns a percentile of a sorted, non-empty list, by the nearest-rank method. For example, the 50th
+// percentile of 1, 2, 3 and 4 hours is 2 hours, and the 90th is 4 hours.
 func nearestRank(sorted []time.Duration, percent int) time.Duration {
 	rank := (len(sorted)*percent + 99) / 100 // rounded up, and counted from 1
 	return sorted[rank-1]

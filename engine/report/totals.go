@@ -14,25 +14,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// StoreTotals are figures about all districts of a store, for monitoring.
+// StoreTotals holds case counts for all districts of a store together. [Totals] computes them for monitoring.
 type StoreTotals struct {
-	// Districts is the number of districts that were counted. A district is missing if its database did not answer, or
-	// if it has moved to another database.
+	// Districts is the number of districts that were counted. A district is not counted if its database did not
+	// respond, or if it has been relocated to another database.
 	Districts int
-	// Open is the number of open applications in those districts, and Overdue the number of open cases in which an
-	// office is late. Both come from the stored summaries, which may lag behind the journals.
+	// Open is the number of open applications in those districts. Overdue is the number of open cases that have missed
+	// the applicant's due date or the time limit of a step. Both come from the stored case summaries, which may lag
+	// behind the journals.
 	Open, Overdue int64
 }
 
-// totalsAtOnce is how many districts are counted in one read. It keeps each read short.
+// totalsAtOnce is the number of districts that are counted in one read. The limit keeps each read short.
 const totalsAtOnce = 200
 
-// Totals counts the open and the overdue cases of all districts, except confidential and [store.Uncounted] ones. It
-// reads no case, and keeps no register in memory.
+// Totals counts the open and the overdue cases of all districts, for monitoring metrics. It checks no rights. It uses
+// only the stored case summaries, so it reads no journal and keeps no district's configuration log in memory. It leaves
+// out confidential cases, and cases that were voided and excluded from statistics (see [store.Uncounted]).
 //
-// It acts for nobody, and checks no right. A district that cannot be counted is left out without an error, which shows
-// in StoreTotals.Districts. Totals fails if the time or the list of districts cannot be read, or if ctx ends. It can
-// also fail on a damaged register.
+// A district that cannot be counted is skipped without an error; StoreTotals.Districts says how many were counted.
+// Totals returns an error if the current time or the list of districts cannot be read, or if ctx is done. It can also
+// fail if a configuration log is damaged.
 func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err error) {
 	host := core.Unwrap(eng)
 	now, err := host.Districts.Now(ctx)
@@ -41,20 +43,21 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 	}
 
 	logs, err := host.Node.Districts.Logs(ctx)
-	// Missing drops the error that says that only some districts did not answer. logs then has the others.
+	// Ignore an error that only says that some districts did not respond. The logs variable then lists the other
+	// districts.
 	if _, err = directory.Missing(err); err != nil {
 		return StoreTotals{}, errmap.Wrap(err)
 	}
 	metadata, err := host.Node.Districts.ListMetadata(ctx, logs)
-	// With an error, metadata still has the districts that could be read. Unlike an outage, damage lasts, so it
-	// fails the call instead of lowering the figures for good.
+	// After an error, metadata still has the districts that could be read, so tolerate an outage. Fail on damage,
+	// because damage lasts and would lower the figures permanently.
 	if errors.Is(err, store.ErrCorrupt) {
 		return StoreTotals{}, errmap.Wrap(err)
 	}
 
 	var names []string
 	for _, meta := range metadata {
-		// A district that has left has moved to another database, and only its old copy is here.
+		// Skip a district that has been relocated to another database, because only its old copy is here.
 		if !meta.HasLeft {
 			names = append(names, meta.District)
 		}
@@ -72,20 +75,23 @@ func Totals(ctx context.Context, eng *engine.Engine) (totals StoreTotals, err er
 		}
 	}
 
-	// The errors of Gather were ignored, so an ended ctx would otherwise pass for districts that did not answer.
+	// The errors of Gather were ignored, so check ctx. Otherwise a cancellation would look like districts that did not
+	// respond.
 	if err := ctx.Err(); err != nil {
 		return StoreTotals{}, errmap.Wrap(err)
 	}
 	return totals, nil
 }
 
-// count counts the open and the overdue cases of districts.
+// count returns the total numbers of open applications and late cases in the named districts, from their stored case
+// summaries.
 func count(ctx context.Context, n *node.Node, names []string, now time.Time) (StoreTotals, error) {
 	totals := StoreTotals{Districts: len(names)}
 	byDistrict, err := n.Summaries.Count(ctx, names, now)
 	for _, counts := range byDistrict {
 		for _, group := range counts {
-			// An application has one open case at most, which need not be the one in which an overview counts it.
+			// An application that was transferred has several cases, and at most one is open. Do not use IsApplication,
+			// because it may select one of the ended cases instead.
 			if isOpen := group.Outcome == ""; isOpen && !group.IsChild() {
 				totals.Open += group.Cases
 			}

@@ -6,12 +6,12 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 )
 
-// unitTitleOn returns the title that a unit had at the end of a day.
+// unitTitleOn returns the name that a unit had at the end of the given day.
 func unitTitleOn(d *presenter.District, id string, day calendar.Date) string {
 	return d.UnitTitleAt(id, d.Calendar().Midnight(day+1))
 }
 
-// changedTitle returns the latest title of a unit, or "" if it equals an earlier title.
+// changedTitle returns a unit's current name if it differs from the given earlier name, and "" otherwise.
 func changedTitle(d *presenter.District, id, earlier string) string {
 	if latest := d.UnitTitle(id); latest != earlier {
 		return latest

@@ -33,7 +33,7 @@ func deref[T any](p *T) (v T) {
 // nonNil returns a copy of s that is never nil, so that it encodes as a JSON array.
 func nonNil[T any](s []T) []T { return append([]T{}, s...) }
 
-// mapSlice applies f to each element. The result is never nil.
+// mapSlice returns the results of applying f to each element of s. The returned slice is never nil.
 func mapSlice[T, U any](s []T, f func(T) U) []U {
 	out := make([]U, len(s))
 	for i, v := range s {

@@ -5,42 +5,46 @@ import (
 	"crypto/sha256"
 )
 
-// BackupOptions says what is copied into a backup, or out of one.
+// BackupOptions configures a backup or a restore.
 type BackupOptions struct {
-	// District, if set, limits the copy to one lineage: that district, those that it continues, and the procedures
-	// that they have run.
+	// District, if set, limits the copy to one district and any former districts that were merged into it. Only the
+	// procedures that those districts have run are copied.
 	District string
-	// Leave closes the lineage in the original before it is copied, so that it is never written in two places. It
-	// needs District, and a restore ignores it.
+	// Leave relocates District to another database. The district becomes read-only in the original before it is copied,
+	// so that it is never written in two places. Leave requires District. A restore ignores it.
 	Leave bool
-	// ForAudit leaves out personal values, attachments and secrets. A restore ignores it.
+	// ForAudit makes a copy for auditors, without personal values, attachments or secrets. A restore ignores it.
 	ForAudit bool
-	// Attachments holds the attachments of the backup. The receiving side gets the attachments that it does not have
-	// yet, and loses those that the log says were erased. If it is nil, no attachments are copied.
+	// Attachments is the storage for the backup's uploaded files: a backup writes to it, and a restore reads from it.
+	// Files that the destination lacks are copied, and files that a journal records as erased are deleted from the
+	// destination. If Attachments is nil, no files are copied.
 	Attachments Attachments
-	// Progress, if set, is called from time to time with the number of entries copied and the total.
+	// Progress, if set, is called periodically with the number of entries copied so far and the total number.
 	Progress func(done, all int64)
 }
 
-// BackupResult describes a finished copy.
+// BackupResult describes a finished backup or restore.
 type BackupResult struct {
 	Copy
 	Districts, Cases, Entries int64
-	// Attachments is how many attachments were copied, not counting those that were there already.
+	// Attachments is the number of uploaded files copied. It excludes files that the destination already had.
 	Attachments int64
-	// Missing is how many attachments of cases have no file in either the original or the copy.
+	// Missing is the number of files that cases refer to, but that exist in neither the original nor the copy.
 	Missing int64
-	// Sum is a digest of the registers and logs, by which the copy is verified.
+	// Sum is a digest of the copied journal entries and configuration logs. It is used to verify the copy.
 	Sum [sha256.Size]byte
-	// IsRepeat reports that a restore changed nothing, because it had been done before.
+	// IsRepeat reports that a restore changed nothing, because the same backup had already been restored.
 	IsRepeat bool
 }
 
-// Atomic is a store that can make any number of writes in one transaction.
+// Atomic is an optional interface for a [Store] that can make any number of writes in one transaction. Restoring a
+// backup requires it.
 type Atomic interface {
-	// Atomically calls do with a view of the store that is valid until do returns. What do writes
-	// there is hidden from others, and becomes durable all at once if do returns nil. Otherwise none
-	// of it does, and that error is returned. do must give up after any failed call, and must not write
-	// to the store itself. Like any store, the view is safe for concurrent use.
+	// Atomically runs a function in one transaction. The function receives a Store that is bound to the transaction,
+	// and its writes are hidden from other callers until the commit. If the function returns nil, the transaction
+	// commits. Otherwise it is rolled back, and Atomically returns the error.
+	//
+	// The function must give up after any failed call, and must not write to the original store. The Store that it
+	// receives is safe for concurrent use, and is valid only until the function returns.
 	Atomically(ctx context.Context, do func(Store) error) error
 }

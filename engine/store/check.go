@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Check returns an ErrInvalid if the change is malformed. Every store calls it before it decides on the change, so
-// that all stores reject the same input.
+// Check returns an ErrInvalid if the change is malformed. Every implementation of [Committer.Commit] must call Check
+// first, so that all stores reject the same input.
 func (c *Change) Check() error {
 	row := &c.Row
 	namesCase := row.District != "" && row.Case != uuid.Nil
@@ -25,7 +25,7 @@ func (c *Change) Check() error {
 			row.Seq, c.Expect, len(c.Entries))
 	}
 
-	// Since is the time of the previous entry, which every change has except an opening.
+	// Since is the time of the previous entry, so it must be zero exactly when the change opens a case.
 	isOpening := c.Expect == 0
 	if c.Since.IsZero() != isOpening || row.At.IsZero() || row.At.Before(c.Since) {
 		return invalid("a change at sequence %d has an invalid time range, %v to %v", c.Expect, c.Since, row.At)
@@ -49,7 +49,8 @@ func (c *Change) Check() error {
 	return c.checkPrivate()
 }
 
-// checkEntries requires entries that continue the journal without a gap, and at most one command id among them.
+// checkEntries returns an ErrInvalid unless c.Entries are non-empty records numbered consecutively from c.Expect+1, and
+// at most one of them has a command id.
 func (c *Change) checkEntries() error {
 	commands := 0
 	for i := range c.Entries {
@@ -68,7 +69,8 @@ func (c *Change) checkEntries() error {
 	return nil
 }
 
-// checkPrivate requires each private value to belong to an entry of the change, under a name that is unique there.
+// checkPrivate validates c.Private, the personal data that is stored beside the new entries. It returns an ErrInvalid
+// unless each value belongs to one of c.Entries, and has a valid name that is unique within that entry.
 func (c *Change) checkPrivate() error {
 	type key struct {
 		seq  int64
@@ -91,7 +93,8 @@ func (c *Change) checkPrivate() error {
 	return nil
 }
 
-// CheckConfigLog returns an ErrInvalid if the arguments of [Registers.Append] are malformed.
+// CheckConfigLog returns an ErrInvalid if the arguments of [ConfigLogs.Append] are malformed. Stores call it before
+// they append to a district's configuration log.
 func CheckConfigLog(district string, expect int64, records []ConfigLogRecord) error {
 	if district == "" || expect < 0 || len(records) == 0 {
 		return invalid("an append needs a district, a record and a position of at least 0")
@@ -118,7 +121,8 @@ func CheckConfigLog(district string, expect int64, records []ConfigLogRecord) er
 	return nil
 }
 
-// CheckDefinitions returns an ErrInvalid if the definitions are malformed or contradict each other.
+// CheckDefinitions validates the argument of [Definitions.PutDefinitions]. It returns an ErrInvalid if a definition is
+// malformed, or if two definitions give different rules for the same version of a procedure.
 func CheckDefinitions(definitions []Definition) error {
 	for i, def := range definitions {
 		hasHashes := isDigest(def.RulesHash) && isDigest(def.TextsHash)
@@ -135,18 +139,19 @@ func CheckDefinitions(definitions []Definition) error {
 	return nil
 }
 
-// CheckItems returns an ErrInvalid if the arguments of [Items.PutItems] are malformed.
+// CheckItems returns an ErrInvalid if the arguments of [Items.PutItems] are malformed. Stores call it before they write
+// the items.
 func CheckItems(district string, items []Item) error {
 	if district == "" {
 		return invalid("items need a district")
 	}
 
-	// PostgreSQL writes the items with one upsert, which cannot change a row twice, so duplicates are refused.
+	// Reject duplicates, because PostgreSQL writes the items with one upsert, which cannot change a row twice.
 	type key struct{ kind, name string }
 	seen := make(map[key]bool, len(items))
 	for _, item := range items {
 		k := key{item.Kind, item.Name}
-		// An item may leave its district empty, because the argument names it.
+		// item.District may be empty, because the district parameter already names the district.
 		namesOtherDistrict := item.District != "" && item.District != district
 		if namesOtherDistrict || item.Kind == "" || seen[k] {
 			return invalid("item %q of kind %q for district %q belongs to another district, has no kind, or appears twice",
@@ -161,7 +166,7 @@ func CheckItems(district string, items []Item) error {
 	return checkText(district) // in case there are no items
 }
 
-// CheckSecret returns an ErrInvalid unless secret has 32 bytes.
+// CheckSecret validates the argument of [PrivateValues.SetSecret]. It returns an ErrInvalid unless secret has 32 bytes.
 func CheckSecret(secret []byte) error {
 	if len(secret) != 32 {
 		return invalid("the secret has %d bytes, not 32", len(secret))
@@ -169,7 +174,8 @@ func CheckSecret(secret []byte) error {
 	return nil
 }
 
-// CheckAttachmentName returns an ErrInvalid unless name is 64 lower-case hex digits.
+// CheckAttachmentName validates the name of an uploaded file in [Attachments]. It returns an ErrInvalid unless name is
+// 64 lower-case hex digits.
 func CheckAttachmentName(name string) error {
 	if !isDigest(name) {
 		return invalid("an attachment's name must be 64 lower-case hex digits")
@@ -177,7 +183,7 @@ func CheckAttachmentName(name string) error {
 	return nil
 }
 
-// CheckLimit returns an ErrInvalid unless a page size is at least 1.
+// CheckLimit validates the page size of a query. It returns an ErrInvalid if limit is less than 1.
 func CheckLimit(limit int) error {
 	if limit < 1 {
 		return invalid("limit %d", limit)
@@ -201,10 +207,10 @@ func CheckCursor(district, reader string, from, to int64) error {
 	return checkText(district, reader)
 }
 
-// CheckSummaries returns an ErrInvalid if the rows for [Summaries.Summarise] are malformed or, if the cursor is to
-// move, its other arguments.
+// CheckSummaries returns an ErrInvalid if the arguments of [Summaries.Summarise] are malformed. Stores call it before
+// they write the rows. The parameters before the rows describe a move of a cursor, as for [Cursors.SetCursor]. They are
+// checked only if the two positions differ.
 func CheckSummaries(district, reader string, from, to int64, rows []Summary) error {
-	// With from equal to to, Summarise writes only the rows.
 	if movesCursor := from != to; movesCursor {
 		if err := CheckCursor(district, reader, from, to); err != nil {
 			return err
@@ -221,7 +227,8 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 			return invalid("summaries need a case and its times, and must be sorted by case without duplicates")
 		}
 
-		// The SQL stores search only the open cases when a query asks for a holder or a due date.
+		// An ended case must have neither an assignee nor a due date, because the SQL stores search only open cases
+		// when a query filters by those fields.
 		hasAssignee := row.Unit != "" || row.Officer != ""
 		hasDueDate := !row.Due.IsZero() || !row.Late.IsZero()
 		if row.Outcome != "" && (hasAssignee || hasDueDate) {
@@ -243,7 +250,9 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 	return nil
 }
 
-// checkFigures requires figures in the canonical form, on which a database relies when it takes them apart.
+// checkFigures validates the statistics in a summary before it is stored. They must be encoded exactly as [FiguresOf]
+// does, because a database parses that JSON to update its totals. The summary must name a reporting period (CountsIn)
+// if and only if it has statistics.
 func (s *Summary) checkFigures() error {
 	figures, err := s.Figures.List()
 	if err != nil {
@@ -261,7 +270,8 @@ func (s *Summary) checkFigures() error {
 	return checkTime(s.CountedAt)
 }
 
-// checkText rejects strings that not every database can store as text.
+// checkText returns an ErrInvalid if a string is not valid UTF-8 or contains NUL, because not every database can store
+// such a string as text.
 func checkText(texts ...string) error {
 	for _, text := range texts {
 		if !utf8.ValidString(text) || strings.IndexByte(text, 0) >= 0 {
@@ -271,7 +281,8 @@ func checkText(texts ...string) error {
 	return nil
 }
 
-// checkTime rejects times that would not be read back unchanged.
+// checkTime returns an ErrInvalid for a time that a store could not read back unchanged. Each time must be zero, or be
+// in UTC, truncated to microseconds and within the years 1 to 9999.
 func checkTime(instants ...time.Time) error {
 	for _, t := range instants {
 		if t.IsZero() {

@@ -11,31 +11,33 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// The errors of every store. Each adapter translates its driver's errors into these; test for them
-// with errors.Is.
+// Errors that stores return. Each adapter translates its database driver's errors into these errors. Test for them with
+// [errors.Is].
 var (
 	// ErrNotFound means that a case, command, item, attachment or district does not exist.
 	ErrNotFound = errors.New("not found")
-	// ErrConflict means that a compare-and-set found another value.
+	// ErrConflict means that a write was refused, because the stored value is not the one that the caller expected.
 	ErrConflict = errors.New("conflict")
-	// ErrInvalid means that an argument can never be stored. Nothing was written.
+	// ErrInvalid means that an argument is malformed, so retrying cannot help. Nothing was written.
 	ErrInvalid = errors.New("invalid")
-	// ErrPast means that a register record would take effect before it was recorded.
+	// ErrPast means that a configuration log record is dated before an earlier record or a journal entry of its
+	// district. See [PastError].
 	ErrPast = errors.New("in the past")
-	// ErrFenced means that another owner holds the district's lease.
+	// ErrFenced means that another owner holds the lease on the district's background work. See [Leases].
 	ErrFenced = errors.New("lease lost")
-	// ErrFull means that a series has no number left.
+	// ErrFull means that a series of case numbers has reached [MaxPerSeries].
 	ErrFull = errors.New("no number left")
-	// ErrNotVirtual means that the database has no virtual clock.
+	// ErrNotVirtual means that [Clock.Advance] was called on a store that uses the real time.
 	ErrNotVirtual = errors.New("no virtual clock")
 	// ErrReadOnly means that a write was sent to a read-only store.
 	ErrReadOnly = errors.New("opened read-only")
 	// ErrUnavailable means that the store or its machine failed, or that the context ended. The
 	// outcome of a write is unknown.
 	ErrUnavailable = errors.New("store unavailable")
-	// ErrNoSpace is the ErrUnavailable of a write for which the database's disk is full.
+	// ErrNoSpace means that a write failed because the database's disk is full. It wraps ErrUnavailable.
 	ErrNoSpace = fmt.Errorf("%w: the disk is full", ErrUnavailable)
-	// ErrLocked is the ErrUnavailable of a call that gave up waiting for a lock of another session or process.
+	// ErrLocked means that a call gave up waiting for a lock that another session or process holds. It wraps
+	// ErrUnavailable.
 	ErrLocked = fmt.Errorf("%w: locked", ErrUnavailable)
 	// ErrCorrupt means that stored data cannot be read.
 	ErrCorrupt = errors.New("corrupt")
@@ -43,13 +45,13 @@ var (
 	ErrMissing = errors.New("no database")
 	// ErrForeign means that the database belongs to another program.
 	ErrForeign = errors.New("not a database of this program")
-	// ErrEdition is the ErrForeign for a motcua database of another schema edition, which no migration
-	// can convert. Nothing was written.
+	// ErrEdition means that a motcua database has an incompatible schema, which no migration can convert. Nothing was
+	// written. It wraps ErrForeign. See [EditionError].
 	ErrEdition = fmt.Errorf("%w: written by an incompatible release", ErrForeign)
-	// ErrNewer means that a newer motcua has migrated the database, so this one may not write to it.
+	// ErrNewer means that a newer release of motcua has migrated the database, so this release may not write to it.
 	ErrNewer = errors.New("the database is from a newer motcua")
-	// ErrOlder means that the database needs a migration, which this role or a read-only store
-	// cannot apply.
+	// ErrOlder means that the database needs a schema migration that could not be applied, for example because the
+	// store is read-only or the database role lacks the privileges.
 	ErrOlder = errors.New("the database is from an older motcua")
 )
 
@@ -61,15 +63,19 @@ func IsStoreError(err error) bool {
 	}, func(known error) bool { return errors.Is(err, known) })
 }
 
-// LastIncompatibleRelease is the last release from before the stored format changed. It reads the databases, backups
-// and proofs of all releases up to it, which this program refuses.
+// LastIncompatibleRelease is the last release of motcua that used the old storage format. This program refuses the
+// databases, backups and proofs of that release and of earlier releases. Error messages name the release, because it
+// can still read all of them.
 const LastIncompatibleRelease = "0.3.0"
 
-// EditionError is the ErrEdition that opening a SQL store returns.
+// EditionError is returned when a SQL store opens a database that an incompatible release created. Compatible releases
+// share an edition, which is a generation of the database schema. No migration converts one edition to another.
+// EditionError wraps [ErrEdition].
 type EditionError struct {
-	// Found is the schema edition of the database, or 0 if it states none. Wanted is that of this program.
+	// Found is the schema edition of the database, or 0 if the database records no edition. Wanted is the edition that
+	// this program needs.
 	Found, Wanted int64
-	// Release is a release of motcua that opens the database, or "" if none is known.
+	// Release is a release of this program that can open the database, or "" if no such release is known.
 	Release string
 }
 
@@ -82,10 +88,11 @@ func (e *EditionError) Error() string {
 		e.Found, e.Wanted, release)
 }
 
-// Unwrap makes an EditionError an ErrEdition, and so an ErrForeign.
+// Unwrap returns [ErrEdition], which in turn wraps [ErrForeign].
 func (e *EditionError) Unwrap() error { return ErrEdition }
 
-// PastError is the ErrPast that [Registers.Append] returns.
+// PastError is returned by [ConfigLogs.Append] for a record that is dated before an earlier record or a journal entry
+// of the district. Such a record could change decisions that have already been made. PastError matches [ErrPast].
 type PastError struct {
 	District string
 	// NotBefore is the earliest time that a new record may have.
@@ -97,14 +104,14 @@ func (e *PastError) Error() string {
 	return fmt.Sprintf("configuration log of %q: a record cannot be dated before %s", e.District, notBefore)
 }
 
-// Is makes a PastError an ErrPast.
+// Is reports whether target is [ErrPast].
 func (e *PastError) Is(target error) bool { return target == ErrPast }
 
-// CorruptError is an ErrCorrupt that identifies the damaged row.
+// CorruptError reports that stored data is damaged, and says where. It matches [ErrCorrupt].
 type CorruptError struct {
 	District string
 	Case     uuid.UUID
-	// Seq is the seq of the entry, or 0 for the case row.
+	// Seq is the sequence number of the damaged entry, or 0 if the damage is elsewhere, such as in the case's row.
 	Seq int64
 	Why i18n.Text
 }
@@ -113,10 +120,11 @@ func (e *CorruptError) Error() string {
 	return fmt.Sprintf("district %q, case %s, entry %d: %s", e.District, e.Case, e.Seq, e.Why.EN)
 }
 
-// Is makes a CorruptError an ErrCorrupt.
+// Is reports whether target is [ErrCorrupt].
 func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }
 
-// Unreadable returns the CorruptError for an item whose value cannot be decoded.
+// Unreadable returns a *CorruptError that names the item. Call it with the error from a failed attempt to decode
+// item.Value.
 func (item *Item) Unreadable(err error) error {
 	why := i18n.T("item %q cannot be read: %v", item.Kind+" "+item.Name, err)
 	return &CorruptError{District: item.District, Why: why}

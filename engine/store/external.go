@@ -8,14 +8,15 @@ import (
 	"io"
 )
 
-// ExternalListKind is the kind of the items in which release 0.4.0 kept external cases: copies of the daily lists of
-// other systems, with the names and telephone numbers of applicants. An upgrade removes them.
+// ExternalListKind is the Item.Kind under which release 0.4.0 stored daily lists of cases from other systems. These
+// external cases include the names and telephone numbers of applicants. Upgrading the database deletes them.
 const ExternalListKind = "list"
 
-// ExternalCasesError is the ErrOlder for a database that was not upgraded, because nobody has confirmed the removal of
-// its external cases.
+// ExternalCasesError is returned instead of upgrading a database, if the upgrade would delete data. Release 0.4.0 could
+// import lists of "external cases" from other systems, and later releases do not keep them. To confirm the deletion,
+// set RemoveExternalCases in the Config of the database adapter. ExternalCasesError wraps [ErrOlder].
 type ExternalCasesError struct {
-	// Cases is the number of external cases, and Lists the number of lists that name them.
+	// Cases is the number of external cases, and Lists is the number of imported lists that contain them.
 	Cases, Lists int
 }
 
@@ -27,8 +28,11 @@ func (e *ExternalCasesError) Error() string {
 // Unwrap returns ErrOlder.
 func (e *ExternalCasesError) Unwrap() error { return ErrOlder }
 
-// CountExternalCases counts the cases in items of [ExternalListKind]. A case that several lists of a district name
-// counts once, and a damaged list adds nothing.
+// CountExternalCases tells an operator how many cases an upgrade would delete. Release 0.4.0 could import lists of
+// cases from other systems, and later releases do not keep them.
+//
+// The lists must be items of [ExternalListKind]. A case that appears in several lists of one district counts once. A
+// list that cannot be decoded is skipped.
 func CountExternalCases(lists []Item) int {
 	const maxListBytes = 1 << 28
 

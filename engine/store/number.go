@@ -7,20 +7,23 @@ import (
 	"strings"
 )
 
-// Number is the number by which people refer to a case. "H29.12-261201-0001" is the first case that
-// an office received on 1 December 2026, and "H29.12-261201-0001.2" is its second child case. It is
-// not hashed and never changes.
+// Number is the public number by which people refer to a case. For example, "H29.12-261201-0001" is the first case that
+// office H29.12 received on 1 December 2026. "H29.12-261201-0001.2" is its second child case, such as a request to
+// another office. A number never changes, and is not covered by the journal's hashes.
 type Number struct {
-	// Series is everything before the count, including the separator. The store counts from 1 in a
-	// series that ends in "-"; a child case gets its count from its parent.
+	// Series is everything before the count, including the separator, such as "H29.12-261201-". If Series ends in "-",
+	// the store assigns Count, starting at 1. For a child case, Series ends in "." and Count is the child's index among
+	// its parent's children.
 	Series string
 	Count  int64
 }
 
-// MaxPerSeries is the highest count in a series.
+// MaxPerSeries is the highest count that a store assigns in a series of case numbers. Opening a further case in the
+// series fails with [ErrFull].
 const MaxPerSeries = 9999
 
-// String formats the number. It returns "" for the zero Number.
+// String formats the number. A count that the store assigned is padded to four digits, as in "H29.12-261201-0001", but
+// the index of a child case is not padded. String returns "" if n.Count is 0.
 func (n Number) String() string {
 	switch {
 	case n.Count == 0:
@@ -31,17 +34,20 @@ func (n Number) String() string {
 	return n.Series + strconv.FormatInt(n.Count, 10)
 }
 
-// EndsWith reports whether [Cases.CasesByNumberEnd] would find this number for end.
+// EndsWith reports whether n matches a partial case number, by the rule of [Cases.CasesByNumberEnd]. The counts must be
+// equal, and end.Series must be a suffix of n.Series. For example, "H29.12-261201-0001" ends with "1201-0001". The
+// number of a child case never matches.
 func (n Number) EndsWith(end Number) bool {
 	return n.isCounted() && n.Count == end.Count && strings.HasSuffix(n.Series, end.Series)
 }
 
-// isCounted reports whether the store assigns the counts in this series. Other series belong to
-// child cases, which are found through their parent.
+// isCounted reports whether the store assigns the counts in n's series. It is false for a child case, whose number is
+// derived from its parent's number.
 func (n Number) isCounted() bool { return strings.HasSuffix(n.Series, "-") }
 
-// Parent returns the number of the parent case and this child's index, from 1. It reports false if
-// n is not the number of a child case.
+// Parent splits the number of a child case into its parent's number and its index, counted from 1. For example,
+// "H29.12-261201-0001.2" gives "H29.12-261201-0001" and 2. The result ok is false if n is not the number of a child
+// case.
 func (n Number) Parent() (parent Number, nth int, ok bool) {
 	if n.isCounted() || n.Series == "" {
 		return n, 0, false
@@ -50,14 +56,15 @@ func (n Number) Parent() (parent Number, nth int, ok bool) {
 	return parent, int(n.Count), ok
 }
 
-// childSeparator matches what stands between the number of a parent and the index of its child. After a restore it
-// includes the mark of the epoch, as in "H29.12-261201-0001.R482913.2".
+// childSeparator matches the text between a parent's case number and its child's index. That text is normally just ".".
+// After a restore from backup it also has a mark that identifies the restore, as in "H29.12-261201-0001.R482913.2".
 var childSeparator = regexp.MustCompile(`(\.R\d{6})?\.$`)
 
-// confidentialSeriesEnd ends the series in which a district numbers its confidential cases.
+// confidentialSeriesEnd is the suffix of the series in which a district numbers its confidential cases.
 const confidentialSeriesEnd = "M-"
 
-// IsConfidential reports whether the number is that of a confidential case, or of a child of one.
+// IsConfidential reports whether n is the number of a confidential case, or of a child case that descends from a
+// confidential case.
 func (n Number) IsConfidential() bool {
 	if parent, _, isChild := n.Parent(); isChild {
 		return parent.IsConfidential()
@@ -65,7 +72,8 @@ func (n Number) IsConfidential() bool {
 	return strings.HasSuffix(n.Series, confidentialSeriesEnd)
 }
 
-// Part returns the number of the nth child case, or the zero Number if n is zero.
+// Part returns the number of the case's nth child case, counted from 1. For example, child 2 of "H29.12-261201-0001" is
+// "H29.12-261201-0001.2". Part returns the zero Number if n.Count is 0.
 func (n Number) Part(nth int) Number {
 	if n.Count == 0 {
 		return Number{}
@@ -73,22 +81,24 @@ func (n Number) Part(nth int) Number {
 	return Number{Series: n.String() + ".", Count: int64(nth)}
 }
 
-// ParseNumber is the inverse of [Number.String].
+// ParseNumber parses a case number such as "H29.12-261201-0001" or "H29.12-261201-0001.2". The result ok is false
+// unless text is exactly what [Number.String] would produce.
 func ParseNumber(text string) (n Number, ok bool) {
 	separator := strings.LastIndexAny(text, "-.")
 	if separator < 1 {
 		return Number{}, false
 	}
 
-	// Formatting the result again rejects both a count that is no number and one with the wrong padding.
+	// Format the result again and compare, to reject a count that is not a number or has the wrong padding.
 	n.Series = text[:separator+1]
 	n.Count, _ = strconv.ParseInt(text[separator+1:], 10, 64)
 	return n, n.String() == text
 }
 
-// check returns an ErrInvalid if an opening cannot ask for this number.
+// check validates the number in a change that opens a case, and returns an ErrInvalid if it is malformed. A child case
+// must give both Series and Count, because its number is derived from its parent's. Any other case must leave Count at
+// 0 for the store to assign, and its Series is optional.
 func (n Number) check() error {
-	// A child case brings its count. Any other case has no number, or leaves the count to the store.
 	isChild := n.Series != "" && !n.isCounted()
 	hasCount := n.Count > 0
 	if n.Count < 0 || hasCount != isChild {

@@ -10,11 +10,11 @@ import (
 	"github.com/google/uuid"
 )
 
-// Store is everything the engine needs from a database. All methods are safe for concurrent use. A
-// read sees every commit that was acknowledged before it began.
+// Store is everything that the engine needs from a database. All methods are safe for concurrent use. A read sees every
+// commit that was acknowledged before the read began.
 //
-// Any method may fail with [ErrUnavailable] (the store or its machine failed, or the context ended)
-// or [ErrCorrupt] (stored data cannot be read). A read-only store fails writes with [ErrReadOnly].
+// Any method may fail with [ErrUnavailable] (the store or its machine failed, or the context ended) or [ErrCorrupt]
+// (stored data cannot be read). A read-only store fails writes with [ErrReadOnly].
 type Store interface {
 	Committer
 	Cases
@@ -28,247 +28,275 @@ type Store interface {
 	Leases
 	Clock
 
-	// Directory lists all districts, sorted by name. It works even while some of their hosts are
-	// unreachable. It may list a district whose first record was never stored.
+	// Directory lists all districts, sorted by name. If the districts are spread over several database hosts, Directory
+	// works even while some hosts are unreachable. It may list a district whose creation was never completed.
 	Directory(ctx context.Context) ([]Listing, error)
-	// Districts returns the heads of those of the named districts that exist, sorted by name, in one read. It asks only
-	// their hosts. Without names it returns all.
+	// Districts returns the current [District] for each name, sorted by name, in one read. Unknown names are skipped.
+	// It contacts only the hosts of the named districts. With no names, it returns all districts.
 	Districts(ctx context.Context, names ...string) ([]District, error)
 	// Close releases the store's resources. Later calls fail with ErrUnavailable.
 	Close() error
 }
 
-// Committer is the write port of cases.
+// Committer is the part of a [Store] that writes journal entries.
 type Committer interface {
-	// Commit writes the changes of each district in one durable transaction and returns outcome i
-	// for change i. The changes of a district are decided in order, each as if the earlier ones had
-	// been committed. So of two that expect the same seq or have the same command id, one wins at most.
+	// Commit writes a batch of changes, and returns one outcome for each change, in the same order. The changes of each
+	// district are written in one durable transaction. They are checked in order, each as if the earlier changes had
+	// been committed. So if two changes expect the same sequence number of a case, or have the same command id, at most
+	// one wins.
 	//
-	// An error means that the outcome is unknown: of each district, all changes are durable or none
-	// is. Send the same changes again. A change that had won then comes back as a replay, or as a
-	// conflict if it has no command id. Cancelling ctx stops the wait, but not necessarily the
-	// commit.
+	// An error means that the outcome is unknown: for each district, the transaction either committed completely or not
+	// at all. Send the same changes again. A change that had been committed then gets Replayed, or Conflict if it has
+	// no command id. Cancelling ctx stops the wait, but not necessarily the commit.
 	Commit(ctx context.Context, changes []Change) ([]Outcome, error)
-	// MixesDistricts reports whether Commit and [Cases.Rows] serve several districts in one call
-	// more cheaply than in a call each. Such a call must not wait for one of them while the others
-	// could be served: within about 200 ms it fails with ErrUnavailable, and the engine sends each
-	// district alone. If MixesDistricts is false, the engine always does.
+	// MixesDistricts reports whether the engine should combine several districts in one call of Commit or [Cases.Rows],
+	// because that is cheaper than one call per district.
+	//
+	// In a combined call, one blocked district must not hold up the others. The call must instead fail with
+	// ErrUnavailable within about 200 ms, and the engine then retries each district separately.
 	MixesDistricts() bool
 }
 
-// Cases reads what Commit wrote.
+// Cases is the part of a [Store] that reads cases and their journals.
 type Cases interface {
-	// Rows returns row i for key i, or a zero Row if there is no such case.
+	// Rows returns one row for each key, in the same order. The row is zero if there is no such case.
 	Rows(ctx context.Context, keys []Key) ([]Row, error)
-	// Load returns case i for key i, with its whole journal, in one read for each district. The results of equal keys
-	// may share their journal. Damage to one case does not fail the call; see [Loaded].
+	// Load returns the row and the whole journal for each key, in the same order, using one read per district. If a key
+	// is repeated, its results may share one journal slice. Damage to one case does not fail the call; see [Loaded].
 	Load(ctx context.Context, keys []Key) ([]Loaded, error)
 	// List returns at most q.Limit rows that match q, in ascending order of case id.
 	List(ctx context.Context, q Query) ([]Row, error)
-	// Followers returns the ids of the district's cases that follow case id, in ascending order.
+	// Followers returns the ids of the cases that correct, repeat or appeal the given case (see Row.Follows), in
+	// ascending order. It returns no ids for uuid.Nil.
 	Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error)
-	// CaseByNumber returns the id of the case to which the store assigned a number, or ErrNotFound.
+	// CaseByNumber returns the id of the case with the given number, or ErrNotFound. It does not find child cases,
+	// because the store does not assign their numbers.
 	CaseByNumber(ctx context.Context, district string, n Number) (uuid.UUID, error)
-	// CasesByNumberEnd returns at most limit cases with an assigned number that has n's count and a
-	// series that ends in n's series. Later series come first.
+	// CasesByNumberEnd finds cases by the end of their number, as defined by [Number.EndsWith]. It returns at most
+	// limit ids, in descending order of series.
 	CasesByNumberEnd(ctx context.Context, district string, n Number, limit int) ([]uuid.UUID, error)
-	// Journal yields the entries of a case whose seq is greater than after, in order. An unknown
-	// case yields nothing. The sequence ends at the first error, and holds no lock while the caller
-	// works.
+	// Journal yields a case's entries in order, starting at sequence number after+1. It yields nothing for an unknown
+	// case, and stops at the first error. No lock is held while the caller processes an entry.
 	Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[Record, error]
-	// Dependents returns the other stored data of case ids[i] at index i, in a few reads. The ids
-	// must be distinct.
+	// Dependents returns the personal values and the summary of each case, in the order of ids, using only a few reads.
+	// The ids must be distinct.
 	Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]Dependents, error)
-	// Log is like Journal for the entries of a district whose position is greater than after. The
-	// log is the outbox: each reader keeps a cursor in it.
+	// Log is like Journal, but yields the entries of all the district's cases in commit order, starting at position
+	// after+1. The log serves as a transactional outbox, in which each reader keeps its own cursor; see [Cursors].
 	Log(ctx context.Context, district string, after int64) iter.Seq2[Record, error]
-	// Command returns the entry that a command created, or ErrNotFound. ErrNotFound proves nothing
-	// while a commit with the same id may still be in flight; send the command again instead.
+	// Command returns the entry that has the given command id, or ErrNotFound. ErrNotFound does not prove that the
+	// command failed, because its commit may still be in progress. To be sure, send the command again.
 	Command(ctx context.Context, district string, command uuid.UUID) (Record, error)
 }
 
-// Timers finds the cases with a timer that is due.
+// Timers is the part of a [Store] that finds the cases whose timers are due to fire.
 //
-// A store indexes a sweep bound instead of the exact wake time. The bound is at or before Row.Wake,
-// but a commit never sets it before the time of its own last entry. It moves when an earlier
-// wake time is committed, and when Due passes it and finds nothing due.
+// Row.Wake says when a case's next timer fires, but updating an index on every change to Wake would be costly. A store
+// instead indexes a "sweep bound": the time at which to look at the case next. A bound that is too early does no harm:
+// Due finds that the case is not yet due, and moves the bound to Wake.
+//
+// So a commit needs to set the bound only if the case has none, or if Wake becomes earlier than the bound. The new
+// bound is Wake, or the time of the commit's last entry if that is later.
 type Timers interface {
-	// Due returns a page of at most limit (at least 1) rows whose Wake is at or before now, in
-	// order of sweep bound. It skips cases at or before the key after; the zero key skips none.
-	// next is the key for the next page, and more is false on the last page. A page may be empty
-	// even if more is true.
+	// Due returns one page of the cases that have a timer due at the given time, in order of sweep bound. The page has
+	// at most limit rows, and limit must be at least 1.
 	//
-	// For a row that cannot be read only District and Case are set; reading that case reports the
-	// error. Due holds no lock on a case.
+	// Pass the zero PageKey for the first page, and then the PageKey that the previous call returned. The boolean
+	// result reports whether more pages follow, which is possible even after an empty page.
+	//
+	// If a row is damaged, only its District and Case are set, and reading that case reports the error. Due holds no
+	// lock on any case.
 	Due(
 		ctx context.Context, district string, after PageKey, now time.Time, limit int,
 	) (due []Row, next PageKey, more bool, err error)
 }
 
-// ConfigLogs keeps one append-only register per district: organisation, bindings and calendar
-// versions. The store knows only the order and the times of the records.
+// ConfigLogs is the part of a [Store] that keeps each district's configuration log. This append-only log records
+// changes to the district's staff, calendar and procedure versions. The store does not decode the records.
 type ConfigLogs interface {
-	// Append atomically adds records after position expect. The first append creates the district.
-	// It returns ErrConflict if the register does not end at expect. It returns a *PastError if a
-	// record is older than an earlier record or than any entry of the district, because that would
-	// change past decisions.
+	// Append atomically adds records to a district's configuration log. The first append creates the district.
+	//
+	// The expect parameter is the position of the log's last record, or 0 for a new district. Append returns
+	// ErrConflict if the log ends elsewhere. It returns a *PastError if a record is dated before an earlier record or
+	// any journal entry of the district, because such a record would change past decisions.
 	Append(ctx context.Context, district string, expect int64, records []ConfigLogRecord) error
-	// ConfigLog yields the records whose position is greater than after, in order. An unknown
-	// district yields nothing.
+	// ConfigLog yields a district's records in order, starting at position after+1. It yields nothing for an unknown
+	// district.
 	ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[ConfigLogRecord, error]
 }
 
-// Definitions keeps procedure files by rules hash. They are content-addressed and belong to no
-// district.
+// Definitions is the part of a [Store] that keeps the published procedure files. The files are shared by all districts,
+// and are identified by the hashes of their rules and texts.
 type Definitions interface {
-	// PutDefinitions atomically stores definitions in the given order, skipping those whose
-	// rules hash and texts hash are already stored. It returns ErrConflict if a procedure and version is
-	// stored with another rules hash.
+	// PutDefinitions atomically stores definitions in the given order. It skips a definition if one with the same
+	// RulesHash and TextsHash is already stored. It returns ErrConflict if the same version of a procedure is already
+	// stored with a different RulesHash.
 	PutDefinitions(ctx context.Context, ds []Definition) error
-	// ListDefinitions returns the definitions in the order they were stored, skipping the first
-	// after of them. Definitions are never removed, so a caller can fetch just the new ones.
+	// ListDefinitions returns the definitions in the order in which they were stored. The after parameter is the number
+	// of definitions to skip. Definitions are never removed, so a caller can use it to fetch only the new definitions.
 	ListDefinitions(ctx context.Context, after int) ([]Definition, error)
 }
 
-// PrivateValues keeps salts and personal values outside the hash chain; the journal holds only
-// commitments to them. They arrive with a Change and can be erased.
+// PrivateValues is the part of a [Store] that keeps personal data outside the journals, so that the data can be erased.
+// A journal holds only salted hashes of the values. The values are written through Change.Private.
 type PrivateValues interface {
-	// Private returns the values of case ids[i] that have not been erased at index i, sorted by seq and name, in one
-	// read. The ids must be distinct.
+	// Private returns the remaining values of each case, in the order of ids, in one read. Each case's values are
+	// sorted by Seq and Name. The ids must be distinct.
 	Private(ctx context.Context, district string, ids []uuid.UUID) ([][]PrivateValue, error)
-	// Erase removes a case's values with the given names, or with any name if none is given. It spares those whose Seq
-	// is greater than through, and returns how many it removed. Search values go with the value they were derived
-	// from, and are not counted. As far as the store can ensure it, the bytes have left its files when Erase returns.
+	// Erase deletes personal values of a case, and returns how many it deleted. The through parameter is the sequence
+	// number of the last entry whose values are deleted. If names are given, only values with those names are deleted.
+	// Erase also deletes the searchable copies of the values (see [SearchPrefix]), but does not count them.
+	//
+	// As far as the store can ensure it, the deleted bytes are gone from its files when Erase returns.
 	Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error)
-	// Search returns at most limit distinct cases that have a search value (see SearchPrefix)
-	// beginning with text, in order of those values. The empty text finds nothing.
+	// Search finds cases by the beginning of a personal value, such as a name. It looks only at the searchable copies
+	// of values; see [SearchPrefix]. It returns at most limit distinct case ids, sorted by the matching value. An empty
+	// text matches nothing.
 	Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error)
-	// CasesByHandle returns at most limit cases whose HandleName value equals handle, in descending
-	// order of id. With time-ordered ids that is the newest first.
+	// CasesByHandle finds one applicant's cases. The handle is a keyed hash that identifies the applicant; see
+	// [HandleName]. The result has at most limit ids in descending order, which is newest first if the ids are
+	// time-ordered.
 	CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error)
-	// Secret returns the 32 random bytes that the store generated when it created the district, or
-	// ErrNotFound. The secret appears in no journal or register.
+	// Secret returns the district's key for keyed hashes, such as handles, or ErrNotFound. The key is 32 random bytes
+	// that the store generates when it creates the district. It appears in no journal or configuration log.
 	Secret(ctx context.Context, district string) ([]byte, error)
-	// SetSecret replaces the secret of a district that is being copied from another database. It
-	// returns ErrConflict once the district has an entry, and ErrNotFound for an unknown district.
+	// SetSecret replaces a district's secret key, so that a district copied from another database keeps its key. It
+	// returns ErrConflict if the district already has a journal entry, and ErrNotFound for an unknown district.
 	SetSecret(ctx context.Context, district string, secret []byte) error
 }
 
-// Items keeps district data that is not hashed and can be replaced or erased: names of people and files waiting for
-// their date.
+// Items is the part of a [Store] that serves as a key-value store. It keeps data that no hash covers and that can be
+// replaced or erased, such as officers' names and configuration files scheduled for a later date.
 type Items interface {
-	// PutItems atomically writes items, replacing those of the same kind and name. An item without a value deletes
-	// the stored one. The district need not exist yet. If an item has IsErasure, its old value has left the store's
-	// files when PutItems returns, as far as the store can ensure that.
+	// PutItems atomically writes items, replacing any stored item of the same kind and name. An item with an empty
+	// Value deletes the stored item. The district need not exist yet.
+	//
+	// If an item's IsErasure is set, the old value is gone from the store's files when PutItems returns, as far as the
+	// store can ensure that.
 	PutItems(ctx context.Context, district string, items []Item) error
 	// Item returns the value of one item, or ErrNotFound.
 	Item(ctx context.Context, kind, district, name string) ([]byte, error)
-	// Items returns the items of a kind, sorted by district, kind and name. An empty district means all districts,
-	// and then an empty kind means all kinds.
+	// Items returns the items of one kind, sorted by district, kind and name. If district is "", it returns the items
+	// of all districts. If both district and kind are "", it returns all items.
 	Items(ctx context.Context, kind, district string) ([]Item, error)
 }
 
-// Cursors keeps each reader's position in a district's log.
+// Cursors is the part of a [Store] that remembers how far each reader has processed a district's log. A reader is a
+// named background task, such as the task that updates case summaries.
 type Cursors interface {
-	// Cursor returns the last position that a reader has processed, or 0.
+	// Cursor returns the last log position that a reader has processed, or 0 if its cursor has never been set.
 	Cursor(ctx context.Context, district, reader string) (int64, error)
-	// Cursors returns the cursors that have been moved, by district and reader: those of the named
-	// districts, or of all if none is named.
+	// Cursors returns every cursor that has been set in the named districts, keyed by district and then by reader. With
+	// no names, it covers all districts.
 	Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error)
-	// SetCursor moves a cursor forward. It returns ErrConflict if the cursor is not at from, and
-	// ErrNotFound for an unknown district.
+	// SetCursor moves a reader's cursor forward between the two given positions. It returns ErrConflict unless the
+	// cursor is currently at the first of them, and ErrNotFound for an unknown district.
 	SetCursor(ctx context.Context, district, reader string, from, to int64) error
 }
 
-// Summaries keeps one row per case for lists, filters and reports. A reader of the log derives the
-// rows. Nothing else depends on them, so they can be discarded and rebuilt at any time.
+// Summaries is the part of a [Store] that keeps one [Summary] row per case, for lists, filters and reports. A
+// background task derives the rows from the journals. No other stored data depends on the rows, so they can be
+// discarded and rebuilt at any time.
 type Summaries interface {
-	// Summarise atomically writes rows and moves a reader's cursor as SetCursor does. Rows must be
-	// sorted by case id. A stored row with a greater Seq is kept. If from equals to, no cursor
-	// moves.
+	// Summarise writes the rows, which must be sorted by case id. A row does not replace a stored row that has a
+	// greater Seq.
+	//
+	// In the same transaction, Summarise records how far the task has read the district's log. The reader, from and to
+	// parameters are as for [Cursors.SetCursor]. If the two positions are equal, no cursor moves.
 	Summarise(ctx context.Context, district, reader string, from, to int64, rows []Summary) error
 	// Summaries returns at most q.Limit rows that match q, in the order that q asks for.
 	Summaries(ctx context.Context, q SummaryQuery) ([]Summary, error)
-	// Outdated returns, in no order, at most limit cases whose row is of an earlier edition, or of
-	// this edition with a RefreshAt at or before now.
+	// Outdated returns the ids of at most limit cases whose summaries must be recomputed, in no particular order. The
+	// edition parameter is the current value for Summary.Edition. A summary of an older edition is outdated. A summary
+	// of the current edition is outdated once its RefreshAt is reached.
 	Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error)
-	// AwaitingAnswer returns the non-empty values of Summary.AwaitsAnswerFrom in a district, by
-	// case. It omits the ended cases that last changed before since.
+	// AwaitingAnswer finds the cases in which somebody has yet to respond to a detected problem. It returns their
+	// Summary.AwaitsAnswerFrom, keyed by case id. It omits ended cases that have not changed since the given time.
 	AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error)
-	// Count returns, for each district and in no order, the number of rows per outcome and per
-	// field selected in by. The SQL stores maintain these counts in Summarise, so counting a city
-	// is cheap. Only late cases are looked up, because time alone changes them.
+	// Count counts the cases of each district, grouped by outcome and by the fields that the [Grouping] selects. The
+	// groups are in no particular order. The now parameter determines which cases are late.
+	//
+	// The SQL stores maintain the counts in Summarise, so counting many districts is cheap. Only late cases are looked
+	// up, because a case becomes late without any write.
 	Count(ctx context.Context, districts []string, now time.Time, by Grouping) (map[string][]Count, error)
-	// Totals returns, for each district, the sums of its rows' figures in some months. The SQL stores
-	// maintain them in Summarise, so the cost depends neither on the cases nor on the other months.
+	// Totals returns each district's statistics (Summary.Figures), summed for each reporting period within the range.
+	// The SQL stores maintain the sums in Summarise, so the cost does not depend on the number of cases.
 	Totals(ctx context.Context, districts []string, months MonthRange) (map[string]Totals, error)
-	// Revisions returns, in no order, the revision of each of these months in which one of the districts
-	// has or had totals. It lets a caller keep the totals that it has read, until they change.
+	// Revisions returns counters that increase whenever the result of Totals changes, so that a caller can cache that
+	// result. There is one counter for each district and reporting period within the range that has ever had totals.
+	// They are in no particular order.
 	Revisions(ctx context.Context, districts []string, months MonthRange) ([]Revision, error)
 }
 
-// Leases assigns a district's background work to one node at a time. A change that carries the
-// fence of a lost lease fails.
+// Leases is the part of a [Store] that assigns each district's background work to one engine instance at a time. A
+// commit from an instance that has lost its lease fails; see Change.Fence.
 type Leases interface {
-	// Lease takes or renews a district's lease for owner, measured by the store's wall clock; a
-	// life of 0 releases it. It returns the fence, which increases with every change of owner. It
-	// returns ErrFenced while another owner holds the lease, and ErrNotFound for an unknown
-	// district.
+	// Lease acquires or renews a district's lease for owner. The lifetime is measured by the store's wall clock, and a
+	// lifetime of 0 releases the lease. Lease returns a fencing token, which increases whenever the lease gets a new
+	// owner.
+	//
+	// It returns ErrFenced while another owner holds the lease, and ErrNotFound for an unknown district.
 	Lease(ctx context.Context, district string, owner uuid.UUID, lifetime time.Duration) (fence int64, err error)
 }
 
-// Clock is the time by which cases are decided.
+// Clock is the part of a [Store] that gives the engine the current time. The clock is either real or virtual. A virtual
+// clock lets tests and simulations control the time.
 type Clock interface {
-	// Now returns the store's time. A virtual clock starts at the zero time, shows the latest
-	// time committed or advanced to, and never moves by itself.
+	// Now returns the store's current time, and reports whether the clock is virtual. A virtual clock starts at the
+	// zero time and never moves by itself. It shows the latest time that has been committed or passed to Advance.
 	Now(ctx context.Context) (now time.Time, virtual bool, err error)
-	// Advance moves a virtual clock forward; an earlier time is ignored. It returns
+	// Advance moves a virtual clock forward to the given time, and does nothing if that time has passed. It returns
 	// ErrNotVirtual if the clock is real.
 	Advance(ctx context.Context, to time.Time) error
 }
 
-// CopyMarker is a store that can be marked as a copy of another, frozen at the time it was made.
-// The next write removes the mark.
+// CopyMarker is an optional interface for a [Store] that can be marked as a backup. The mark records the time at which
+// the backup was made. The next write to the store removes the mark.
 type CopyMarker interface {
-	// MarkAsCopy marks the store as a copy. It must be the last write.
+	// MarkAsCopy marks the store as a backup. It must be the last write of the backup.
 	MarkAsCopy(ctx context.Context, c Copy) error
-	// CopyInfo returns the mark. Its At is zero if the store is not a copy.
+	// CopyInfo returns the mark. The result's At is zero if the store is not marked.
 	CopyInfo(ctx context.Context) (Copy, error)
 }
 
-// WallClock is a store on a server whose clock all nodes follow. An in-process store has none.
+// WallClock is an optional interface for a [Store] on a database server. All engine instances take their time from that
+// server, so that they agree. An in-process store, such as SQLite, does not implement WallClock.
 type WallClock interface {
 	// WallTime returns the server's time at some point during the call.
 	WallTime(ctx context.Context) (time.Time, error)
-	// IsElsewhere reports whether the server is known to run on another machine, so that its clock
-	// is an independent source of time.
+	// IsElsewhere reports whether the server is known to run on another machine. If it does, its clock is an
+	// independent check on the local clock.
 	IsElsewhere(ctx context.Context) (bool, error)
 }
 
-// Server is a store on a server that can be restarted, or replaced by a standby or a copy, while
-// nodes use it.
+// Server is an optional interface for a [Store] whose database server can be restarted or replaced while the engine is
+// running. The replacement may be a standby or a restored backup, and so may lack recent commits. The engine uses
+// Server to detect such a rollback before it writes again.
 type Server interface {
-	// OnReconnect has f called whenever the store finds that its server has been restarted or
-	// replaced, and immediately if the database was rolled back. Until f has returned nil, other
-	// calls that need a new connection fail with ErrUnavailable. A read-only store never calls f.
+	// OnReconnect registers a callback that prepares the engine to use a server that has been restarted or replaced.
+	// The store calls it on each such change. It also calls it immediately if the database has already been rolled
+	// back, as by a restore. Until the callback succeeds, other calls that need a new connection fail with
+	// ErrUnavailable. A read-only store never calls it.
 	OnReconnect(ctx context.Context, f Reconnect) error
-	// CheckServer repeats the checks of a new connection, because a connection pooler can hide that
-	// the server was replaced. Call it every few seconds.
+	// CheckServer checks whether the server has been restarted or replaced, as the store does for each new connection.
+	// Call it every few seconds, because a connection pooler can keep connections open across such a change.
 	CheckServer(ctx context.Context) error
 }
 
-// Reconnect prepares a node for a server that has been restarted or replaced. It must use s, which is
-// the same database and is valid until it returns. If it fails, it is called again.
+// Reconnect is the callback for [Server.OnReconnect]. It prepares the engine to work with a database server that has
+// been restarted or replaced. It must access the database only through s, which is valid until it returns. If it fails,
+// it is called again.
 type Reconnect func(ctx context.Context, s Store, r Rewind) error
 
-// Rewind says that a database may have been rolled back. It is zero if there is no sign of that, or
-// if another node has handled it.
+// Rewind describes a possible loss of recent commits, as after a failover or a restore from backup. The store passes it
+// to the [Reconnect] callback. It is zero if there is no sign of a loss, or if another engine instance has already
+// handled the loss.
 type Rewind struct {
-	// Occasion identifies the rollback, and is the same for all nodes that detect it.
+	// Occasion identifies the incident, and is the same for all engine instances that detect it.
 	Occasion string
-	// IsCopy is true for another database with the same data, and false after the promotion of a standby.
+	// IsCopy is true if the database appears to be a restored copy, and false if a standby was promoted.
 	IsCopy bool
-	// Since is the last time up to which everything is known to have survived.
+	// Since is the latest time up to which all commits are known to have survived.
 	Since time.Time
 }
 
@@ -284,7 +312,8 @@ func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, err
 	return rows[0], nil
 }
 
-// PrivateOf returns the private values of one case.
+// PrivateOf returns the personal values of one case that have not been erased. It calls [PrivateValues.Private] with a
+// single id.
 func PrivateOf(ctx context.Context, s PrivateValues, district string, id uuid.UUID) ([]PrivateValue, error) {
 	values, err := s.Private(ctx, district, []uuid.UUID{id})
 	if err != nil {
@@ -293,7 +322,7 @@ func PrivateOf(ctx context.Context, s PrivateValues, district string, id uuid.UU
 	return values[0], nil
 }
 
-// Keys returns the keys of some cases of a district.
+// Keys returns a [Key] in the given district for each case id, in the same order.
 func Keys(district string, ids []uuid.UUID) []Key {
 	keys := make([]Key, len(ids))
 	for i, id := range ids {
@@ -302,8 +331,9 @@ func Keys(district string, ids []uuid.UUID) []Key {
 	return keys
 }
 
-// All yields every row that matches a query. It reads query.Limit rows at a time, or 500 if that is 0. The
-// sequence ends at the first error. It is meant to be iterated once, because it keeps its position between loops.
+// All yields every row that matches the query, by calling [Cases.List] page by page. The page size is query.Limit, or
+// 500 if query.Limit is 0. The sequence ends at the first error. Range over it only once, because a second loop would
+// not start from the beginning.
 func All(ctx context.Context, s Cases, query Query) iter.Seq2[Row, error] {
 	if query.Limit == 0 {
 		query.Limit = defaultPageSize
@@ -333,8 +363,8 @@ func All(ctx context.Context, s Cases, query Query) iter.Seq2[Row, error] {
 // defaultPageSize is how many rows [All] and [AllSummaries] read at a time.
 const defaultPageSize = 500
 
-// AllSummaries yields every summary that matches a query, whose After and Limit it sets. The sequence ends at the
-// first error.
+// AllSummaries yields every summary that matches the query, by calling [Summaries.Summaries] page by page. It ignores
+// query.After and query.Limit. The sequence ends at the first error.
 func AllSummaries(ctx context.Context, s Summaries, query SummaryQuery) iter.Seq2[Summary, error] {
 	return func(yield func(Summary, error) bool) {
 		page := query
@@ -362,44 +392,46 @@ func AllSummaries(ctx context.Context, s Summaries, query SummaryQuery) iter.Seq
 	}
 }
 
-// Versioned is a store whose database a newer release can migrate while it is open.
+// Versioned is an optional interface for a [Store] whose database can be migrated by a newer release while this program
+// still has it open.
 type Versioned interface {
-	// CheckVersion returns ErrNewer if that has happened. Every write then fails.
+	// CheckVersion returns ErrNewer if a newer release has migrated the database. All writes by this program then fail.
 	CheckVersion(ctx context.Context) error
 }
 
-// Checker is a store that can find damage which the reads of [Store] would not reveal to an audit:
-// rows of a district that does not exist, or wrong values in columns that only the store uses.
-// Checking is slow, because it reads every key.
+// Checker is an optional interface for a [Store] that can check its own integrity. An audit uses it to find damage that
+// ordinary reads would not reveal, such as rows of an unknown district or wrong values in the store's internal columns.
+// The checks are slow, because they read every key.
 type Checker interface {
-	// Check returns a *CorruptError for the first damaged row, or nil.
+	// Check returns a *CorruptError for the first damaged row, or nil if it finds no damage.
 	Check(ctx context.Context) error
-	// CheckDistrict is like Check for what the store derives by itself in one district: the sweep bounds, the
-	// counts and totals of the summaries, and the time of the last epoch. It also finds a summary without a case,
-	// and an item that names another district. Others may write meanwhile.
+	// CheckDistrict is like Check, but verifies the data that the store derives for one district, such as the timer
+	// index and the precomputed counts and totals. It also detects a summary without a case, and an item that names the
+	// wrong district. It may run concurrently with writes.
 	CheckDistrict(ctx context.Context, district string) error
-	// CheckStorage is like Check for the tables and indexes themselves, through which a query could miss rows that are
-	// there. Others may write meanwhile.
+	// CheckStorage is like Check, but verifies the database's tables and indexes themselves, because a damaged index
+	// could hide rows from a query. It may run concurrently with writes.
 	CheckStorage(ctx context.Context) error
 }
 
-// Attachments keeps uploaded files outside the database, in a folder or an object store. An attachment's name is its
-// commitment, which reveals nothing about its content. All methods are safe for concurrent use, also from several
+// Attachments stores uploaded files outside the database, for example in a folder or an object store. A file's name is
+// a salted hash, which reveals nothing about the content. All methods are safe for concurrent use, even from several
 // machines.
 //
-// A file is unattached until a case refers to it. The engine removes files that stay unattached.
+// A new file is unattached until Attach records that a case refers to it. The engine eventually removes files that stay
+// unattached.
 type Attachments interface {
-	// Put atomically stores an unattached file. write writes the content and returns the name, which is known only
-	// then. If write fails, nothing is stored and its error is returned.
+	// Put atomically stores a new, unattached file. It calls the write function, which writes the content and then
+	// returns the name computed from it. If the function fails, Put stores nothing and returns the error.
 	Put(ctx context.Context, write func(io.Writer) (name string, err error)) error
-	// Open opens an attachment, or returns ErrNotFound. The caller must close it.
+	// Open opens a file for reading, or returns ErrNotFound. The caller must close the file.
 	Open(ctx context.Context, name string) (*Attachment, error)
-	// Attach records that a case refers to a file, or returns ErrNotFound. It is idempotent.
+	// Attach records that a case refers to a file. It returns ErrNotFound if the file does not exist. It is idempotent.
 	Attach(ctx context.Context, name string) error
-	// Remove deletes an attachment if it exists.
+	// Remove deletes a file if it exists.
 	Remove(ctx context.Context, name string) error
-	// Unattached returns the names of the unattached files that were stored before a time. It also deletes incomplete
-	// uploads older than that.
+	// Unattached returns the names of the unattached files that were stored before the given time. It also deletes
+	// incomplete uploads from before that time.
 	Unattached(ctx context.Context, before time.Time) ([]string, error)
 }
 
@@ -412,7 +444,8 @@ type Attachment struct {
 	Attached bool
 }
 
-// Distinct returns the first limit distinct ids, in their original order.
+// Distinct returns a new slice of the ids without duplicates, in their original order. The result has at most limit
+// elements.
 func Distinct(ids []uuid.UUID, limit int) (distinct []uuid.UUID) {
 	seen := make(map[uuid.UUID]bool, len(ids))
 	for _, id := range ids {

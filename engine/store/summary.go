@@ -10,57 +10,65 @@ import (
 	"github.com/google/uuid"
 )
 
-// Summary holds the facts about a case that lists and reports need. Unit, Officer, Due and Late are
-// zero once the case has ended.
+// Summary holds the facts about one case that lists and reports need, so that they do not have to read its journal.
+// Unit and Officer say who holds the case. Unit, Officer, Due and Late are zero once the case has ended.
 type Summary struct {
 	Case uuid.UUID
-	// Seq is the seq of the last entry summarised.
+	// Seq is the sequence number of the last entry that the summary reflects.
 	Seq int64
-	// Edition is the edition of the code that computed the row. A later edition recomputes it.
+	// Edition is the version of the code and the calendar from which the summary was computed. It increases when either
+	// changes, and the engine then recomputes the older summaries.
 	Edition int64
-	// RefreshAt is the first time at which the passing of time alone may change the row, so that it
-	// must be recomputed then. It is zero for never.
+	// RefreshAt is when the summary must be recomputed even without a new entry, because the passing of time may change
+	// it. Zero means never.
 	RefreshAt time.Time
 	Procedure string
 	State     string
-	Outcome   string // "" while open; see also [Uncounted]
+	Outcome   string // "" while the case is open; see also [Uncounted]
 	Unit      string
 	Officer   string
-	// Month is the local month of Settled, such as "2026-03". It is "" if Settled is zero.
+	// Month is the month of Resolved in local time, such as "2026-03". It is "" if Resolved is zero.
 	Month string
 	// Opened and Changed are the times of the first and the last entry.
 	Opened, Changed time.Time
-	// Received is the receipt from which the case counts. It is before Opened if the case was entered late, or
-	// replaces a voided one.
+	// Received is when the application was received, for use in reports. It can be before Opened, for example if the
+	// application was entered into the system late.
 	Received time.Time
-	// Due is the earliest running due date. Late is the time after which an office is late. Each is
-	// zero if there is none.
+	// Due is the earliest due date of the running timers. Late is the time after which an office is late, either in the
+	// current step or with the case as a whole. Each is zero if there is no such time.
 	Due, Late time.Time
-	// Resolved is when a case filed by an applicant was settled under a time limit, or zero. ResolvedLate reports
-	// whether that was after the due date in force.
+	// Resolved is when the offices finished their work on an application that had a time limit. It is zero for any
+	// other case. ResolvedLate reports whether Resolved was after the due date that then applied.
 	Resolved     time.Time
 	ResolvedLate bool
-	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by spaces. They follow
-	// [ConfidentialMark] in a confidential case, or else any [ChildMark] or [ElsewhereMark]. A final "*" marks an
-	// overdue case.
+	// Found lists the rules that have detected a problem in the case, such as buck-passing. Their ids are sorted,
+	// distinct and separated by spaces.
+	//
+	// Found also carries marks, so that certain cases are counted in separate groups. It may begin with
+	// [ConfidentialMark], [ChildMark] or [ElsewhereMark]. It ends with "*" if the case is overdue.
 	Found string
-	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
-	// spaces. A unit is followed by "/", and an officer whom a leader has asked by "?".
+	// AwaitsAnswerFrom lists the officers and units that have yet to respond to a problem detected in the case,
+	// separated by spaces. A unit's id ends in "/". An officer's id ends in "?" if a supervisor has asked for an
+	// explanation. A lone "?" at the start means that a correction of the case awaits a supervisor's confirmation.
 	AwaitsAnswerFrom string
-	// WorklistRow is what else a work list needs to count and sort the case, in a form that a store does not interpret. It
-	// is "" in a case that has ended or is confidential.
+	// WorklistRow holds further data that an officer's worklist needs to count and sort the case. The store does not
+	// interpret it. It is "" if the case has ended or is confidential.
 	WorklistRow string
 
-	// Figures are what the case adds to the [Totals] of CountsIn. That is the part of a local month that lies in one
-	// week, named by its first day: "2026-03-09". Both are "" in a case that is confidential or [Uncounted].
+	// Figures are the statistics that the case adds to the [Totals] of one reporting period. CountsIn names that period
+	// by its first day. Both fields are "" if the case adds nothing, as when it is confidential.
+	//
+	// A period is a week, split in two if a new month begins in it. For example, the week of Monday 30 March 2026 has
+	// the periods "2026-03-30" and "2026-04-01".
 	Figures  Figures
 	CountsIn string
-	// CountedAt is the instant as of which the figures of an open case were counted. It is zero while time cannot
-	// change them: until the case is late or has its result, and once it has ended.
+	// CountedAt is when Figures were computed. It is set only if they can change as time passes, as the delay of an
+	// open case does.
 	CountedAt time.Time
 }
 
-// SummaryQuery selects summaries of one district. An empty filter matches all.
+// SummaryQuery selects the case summaries of one district. A summary must pass every filter, and a filter with the zero
+// value passes all summaries.
 type SummaryQuery struct {
 	District  string
 	Procedure string
@@ -69,11 +77,11 @@ type SummaryQuery struct {
 	Unit      string
 	Officer   string
 	Status    Status
-	// Late selects rows whose Late is set and before this time.
+	// Late selects the cases in which an office became late before this time; see Summary.Late.
 	Late time.Time
 	// Due, Opened, Changed and Received select rows whose field of that name is within the range.
 	Due, Opened, Changed, Received TimeRange
-	// Search selects the cases that match the terms.
+	// Search selects cases by their number or by personal data, such as the applicant's name.
 	Search SearchTerms
 	// Order sorts the rows, and Descending reverses that order.
 	Order      Order
@@ -84,15 +92,18 @@ type SummaryQuery struct {
 	Limit int
 }
 
-// SearchTerms selects the cases that match any of its fields. The zero value selects all cases.
+// SearchTerms describes a search for cases. A case is selected if it matches NumberEnd or one of the Prefixes. The zero
+// value selects all cases.
 type SearchTerms struct {
 	// NumberEnd is the end of a case number, as for [Cases.CasesByNumberEnd].
 	NumberEnd Number
-	// Prefixes are beginnings of search values, as for [PrivateValues.Search].
+	// Prefixes are compared with the start of the case's searchable personal values, such as the applicant's name; see
+	// [PrivateValues.Search]. An empty prefix is ignored.
 	Prefixes [2]string
 }
 
-// Matches reports whether value is a search value that begins with one of the prefixes.
+// Matches reports whether a stored personal value satisfies the search. The value must be searchable (its name begins
+// with [SearchPrefix]), and its content must begin with a non-empty element of s.Prefixes.
 func (s *SearchTerms) Matches(value PrivateValue) bool {
 	if !strings.HasPrefix(value.Name, SearchPrefix) {
 		return false
@@ -102,10 +113,11 @@ func (s *SearchTerms) Matches(value PrivateValue) bool {
 	})
 }
 
-// TimeRange is the time from From, inclusive, to Until, exclusive. A zero bound is open.
+// TimeRange is the interval from From, inclusive, to Until, exclusive. A zero From or Until leaves that end unbounded.
 type TimeRange struct{ From, Until time.Time }
 
-// Contains reports whether t is within the range. Only the zero TimeRange contains the zero time.
+// Contains reports whether t is within the range. A zero t means "not set", and is contained only in the zero
+// TimeRange, which contains everything.
 func (r TimeRange) Contains(t time.Time) bool {
 	if r == (TimeRange{}) {
 		return true
@@ -116,7 +128,7 @@ func (r TimeRange) Contains(t time.Time) bool {
 	return r.Until.IsZero() || t.Before(r.Until)
 }
 
-// Order sorts cases by one of their timestamps, with the zero time last, and then by id.
+// Order selects the timestamp by which summaries are sorted. The zero time sorts last, and ties are broken by case id.
 type Order uint8
 
 const (
@@ -128,32 +140,39 @@ const (
 	ByChange
 )
 
-// PageKey returns the summary's key in an order.
+// PageKey returns the summary's sort key for the given order. Pass it as SummaryQuery.After to get the summaries that
+// follow.
 func (s *Summary) PageKey(order Order) PageKey {
 	times := [...]time.Time{ByOpening: s.Opened, ByDue: s.Due, ByChange: s.Changed}
 	return PageKey{At: times[order], Case: s.Case}
 }
 
-// Compare orders keys by time, with the zero time last, and then by id.
+// Compare returns -1, 0 or +1 as k sorts before, with or after other. Keys are sorted by time, with the zero time last,
+// and then by case id.
 func (k PageKey) Compare(other PageKey) int {
 	if k.At.IsZero() != other.At.IsZero() {
-		return other.At.Compare(k.At) // reversed, because the zero time is the earliest
+		return other.At.Compare(k.At) // reversed, so that the zero time sorts last
 	}
 	return cmp.Or(k.At.Compare(other.At), bytes.Compare(k.Case[:], other.Case[:]))
 }
 
-// Grouping selects the fields by which cases are counted.
+// Grouping selects the fields of [Summary] by which [Summaries.Count] groups cases, like GROUP BY in SQL. Cases are
+// always grouped by outcome as well.
 type Grouping struct{ Procedure, Month, Unit, Found bool }
 
-// StoredGroupings are the groupings whose counts the SQL stores maintain, each under its index
-// here. The first two serve reports on whole cities; every other grouping is summed from the last.
+// StoredGroupings lists the ways of grouping cases for which the SQL stores keep precomputed counts. The first two are
+// coarse, so that a report on many districts reads few rows. The last is the most detailed, and any other grouping is
+// answered by adding up its counts.
+//
+// The database identifies each grouping by its index in this array.
 var StoredGroupings = [3]Grouping{
 	{Found: true},
 	{Procedure: true},
 	{Procedure: true, Month: true, Unit: true, Found: true},
 }
 
-// StoredIndex returns the index of the stored grouping from which this one is summed.
+// StoredIndex returns the index of the element of [StoredGroupings] whose precomputed counts can answer a query with
+// this grouping. It is the equal element if there is one, and otherwise the last, most detailed element.
 func (by Grouping) StoredIndex() int {
 	if i := slices.Index(StoredGroupings[:], by); i >= 0 {
 		return i
@@ -161,7 +180,8 @@ func (by Grouping) StoredIndex() int {
 	return len(StoredGroupings) - 1
 }
 
-// Reduce returns g without the fields that this grouping ignores.
+// Reduce returns a copy of g in which the fields that the grouping does not select are cleared. Cases are counted
+// together if their reduced groups are equal. Outcome is always kept.
 func (by Grouping) Reduce(g Group) Group {
 	if !by.Procedure {
 		g.Procedure = ""
@@ -178,12 +198,14 @@ func (by Grouping) Reduce(g Group) Group {
 	return g
 }
 
-// Group returns the summary's group in the finest grouping.
+// Group returns the summary's values for all the fields by which cases can be grouped. Use [Grouping.Reduce] to group
+// by fewer fields.
 func (s *Summary) Group() Group {
 	return Group{Procedure: s.Procedure, Month: s.Month, Unit: s.Unit, Outcome: s.Outcome, Found: s.Found}
 }
 
-// Count returns the summary's contribution to its group, without Late and LateSince.
+// Count returns what this one case adds to the counts of its group. It leaves Late and LateSince zero, because they
+// depend on the time of the query.
 func (s *Summary) Count() Count {
 	c := Count{Group: s.Group(), Cases: 1}
 	if !s.Resolved.IsZero() {
@@ -195,48 +217,60 @@ func (s *Summary) Count() Count {
 	return c
 }
 
-// Group holds the values that counted cases share. Outcome is always set; the other fields only if
-// the grouping selects them.
+// Group identifies a set of cases that [Summaries.Count] counts together. The cases have the same values in these
+// fields of their [Summary]. Cases are always grouped by Outcome. Each other field is "" unless the [Grouping] selects
+// it.
 type Group struct {
 	Procedure, Month, Unit string
 	Outcome                string
 	Found                  string
 }
 
-// ConfidentialMark begins Summary.Found in a confidential case, so that its counts stay apart from the others.
+// ConfidentialMark is the prefix of Summary.Found in a confidential case. It makes a store count confidential cases in
+// separate groups, which reports can then leave out.
 const ConfidentialMark = "!"
 
-// IsConfidential reports whether the group is of confidential cases. Only a grouping by Found can tell.
+// IsConfidential reports whether the group consists of confidential cases. The result is meaningful only if the cases
+// were grouped with Grouping.Found set.
 func (g Group) IsConfidential() bool { return strings.HasPrefix(g.Found, ConfidentialMark) }
 
-// ChildMark begins Summary.Found in a child case that is not confidential.
+// ChildMark is the prefix of Summary.Found in a child case, such as a request to another office. A confidential child
+// case has [ConfidentialMark] instead.
 const ChildMark = "+"
 
-// IsChild reports whether the group is of child cases. Only a grouping by Found can tell.
+// IsChild reports whether the group consists of child cases, such as requests to other offices. The result is
+// meaningful only if the cases were grouped with Grouping.Found set.
 func (g Group) IsChild() bool { return strings.HasPrefix(g.Found, ChildMark) }
 
-// ElsewhereMark begins Summary.Found in a case whose application counts in another case, because of a transfer.
+// ElsewhereMark is the prefix of Summary.Found in a case that must not be counted as an application. An application
+// that is transferred between districts has a case in each district, and only one of those cases counts.
 const ElsewhereMark = "="
 
-// IsApplication reports whether the cases of a shared group count as applications. Only a grouping by Found can tell.
+// IsApplication reports whether reports count the group's cases as applications from the public. Child cases, such as
+// requests to other offices, do not count. An application that was transferred has a case in each district, and only
+// one of those cases counts.
+//
+// The cases must have been grouped with Grouping.Found set. Call [Group.IsShared] first, to exclude confidential cases
+// and cases that are left out of statistics.
 func (g Group) IsApplication() bool {
 	return !g.IsChild() && !strings.HasPrefix(g.Found, ElsewhereMark)
 }
 
-// Uncounted is the Summary.Outcome of a voided case that is listed, but counts in no figure.
+// Uncounted is the Summary.Outcome of a voided case that appears in lists but is excluded from statistics.
 const Uncounted = "uncounted"
 
-// IsShared reports whether the group counts in shared totals: its cases are neither confidential nor [Uncounted].
+// IsShared reports whether the group's cases are included in ordinary statistics. It is false for confidential cases,
+// and for voided cases with the outcome [Uncounted].
 func (g Group) IsShared() bool { return !g.IsConfidential() && g.Outcome != Uncounted }
 
-// Count counts a district's cases in one group. Late counts open cases in which an office is late.
-// Settled counts cases in which no office owes work any more, and ResolvedLate those among them that
-// were settled late.
+// Count holds the numbers that [Summaries.Count] returns for one group of a district's cases. Cases is the size of the
+// group. Late counts the open cases in which an office has missed a time limit. Resolved counts the cases in which the
+// offices have finished their work, and ResolvedLate counts those that were finished after their due date.
 type Count struct {
 	Group
 	Cases, Late  int64
 	Resolved     int64 `db:"settled"`
 	ResolvedLate int64 `db:"settledlate"`
-	// LateSince is when the first of the late cases became late, or zero.
+	// LateSince is the earliest time at which one of the late cases became late. It is zero if Late is 0.
 	LateSince time.Time
 }

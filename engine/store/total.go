@@ -6,20 +6,29 @@ import (
 	"slices"
 )
 
-// Figure is one line of what a case adds to the totals of Summary.CountsIn. A store only adds up the amounts of equal
-// steps and parties, and gives neither a meaning.
+// Figure is one line of the statistics that a case contributes to reports, such as the delay caused by one unit (Party)
+// in one Step. A store does not interpret Step or Party. It only adds up the amounts of figures in which they are
+// equal; see [Totals].
 type Figure struct {
 	Step, Party string
 	Amounts
 }
 
-// Amounts are the numbers of a [Figure]. Excess is in seconds.
+// Amounts holds the numbers in one line of the statistics for reports; see [Figure]. A store adds them up without
+// interpreting them.
+//
+//   - Count is a number of cases or steps, and Over counts the late ones.
+//   - Excused sums, over the late cases, the fraction of each delay that was excused or caused by an outside body.
+//   - Refused counts the cases that were refused, withdrawn or transferred.
+//   - Overrun is the time used beyond a time budget, in seconds.
+//
+// Over and Excused are in millionths, because the blame for a delay can be shared.
 type Amounts struct {
 	Count, Over, Excused, Refused int64
 	Overrun                       int64 `db:"excess"`
 }
 
-// Plus returns a with b added a number of times, which may be negative.
+// Plus returns a + times*b, field by field. Pass -1 for times to subtract b.
 func (a Amounts) Plus(times int64, b Amounts) Amounts {
 	return Amounts{
 		Count:   a.Count + times*b.Count,
@@ -30,19 +39,20 @@ func (a Amounts) Plus(times int64, b Amounts) Amounts {
 	}
 }
 
-// Figures is a list of [Figure] in a canonical form, so that equal lists are equal strings. The empty list is "". Any
-// other is a JSON array, which a database can take apart. Each of its elements is an array of the step, the party and
-// the amounts, in the order of their fields.
+// Figures is a case's report statistics, a list of [Figure] values, in encoded form. Equal lists give equal strings.
+// The empty list is "". Any other list is a JSON array, which a database can parse. Each element has a figure's Step,
+// its Party and the fields of its [Amounts], as in [["check","desk",1,0,0,0,3600]].
 type Figures string
 
-// figureFields points to the fields of a figure, in the order in which [Figures] has them.
+// figureFields holds pointers to the fields of a [Figure], in the order used by the JSON encoding in [Figures].
 type figureFields [7]any
 
 func (f *Figure) fields() figureFields {
 	return figureFields{&f.Step, &f.Party, &f.Count, &f.Over, &f.Excused, &f.Refused, &f.Overrun}
 }
 
-// FiguresOf returns the canonical form of a list, which it sorts.
+// FiguresOf encodes a list of statistics for storage in a [Summary]. It first sorts the list in place by step and
+// party, so that the encoding does not depend on the original order.
 func FiguresOf(list []Figure) Figures {
 	if len(list) == 0 {
 		return ""
@@ -55,11 +65,11 @@ func FiguresOf(list []Figure) Figures {
 	for i := range list {
 		lines[i] = list[i].fields()
 	}
-	text, _ := json.Marshal(lines) // strings and integers cannot fail
+	text, _ := json.Marshal(lines) // encoding strings and integers cannot fail
 	return Figures(text)
 }
 
-// List returns the figures. It returns an ErrInvalid if they are malformed.
+// List decodes f, reversing [FiguresOf]. It returns an ErrInvalid if f is malformed.
 func (f Figures) List() ([]Figure, error) {
 	if f == "" {
 		return nil, nil
@@ -79,17 +89,20 @@ func (f Figures) List() ([]Figure, error) {
 	return list, nil
 }
 
-// TotalKey names one total of a district.
+// TotalKey identifies one sum in a district's report statistics ([Totals]). Step and Party are those of the [Figure]
+// values that were summed.
 type TotalKey struct {
-	// Month is a Summary.CountsIn.
+	// Month is the reporting period (Summary.CountsIn). Despite the field's name, a period is a week or part of a week,
+	// identified by its first day, such as "2026-03-09".
 	Month                  string
 	Procedure, Step, Party string
 }
 
-// Totals are sums of the figures of summaries. A total whose amounts are all zero is left out.
+// Totals holds the sums of the statistics in case summaries (Summary.Figures), by period, procedure, step and party. A
+// sum whose amounts are all zero has no key in the map.
 type Totals map[TotalKey]Amounts
 
-// Add adds amounts to a total a number of times, which may be negative.
+// Add adds times*amounts to t[key]. Pass -1 for times to subtract. If the sum becomes zero, the key is deleted.
 func (t Totals) Add(key TotalKey, times int64, amounts Amounts) {
 	if sum := t[key].Plus(times, amounts); sum != (Amounts{}) {
 		t[key] = sum
@@ -98,8 +111,9 @@ func (t Totals) Add(key TotalKey, times int64, amounts Amounts) {
 	}
 }
 
-// AddSummary adds the figures of a summary a number of times, which may be negative. If they are malformed, it adds
-// nothing and returns an ErrInvalid.
+// AddSummary adds one case's statistics to the totals, or subtracts them. The times parameter is 1 to add a summary,
+// and -1 to subtract a summary that is being replaced. If summary.Figures is malformed, AddSummary changes nothing and
+// returns an ErrInvalid.
 func (t Totals) AddSummary(times int64, summary *Summary) error {
 	figures, err := summary.Figures.List()
 	for _, figure := range figures {
@@ -109,7 +123,7 @@ func (t Totals) AddSummary(times int64, summary *Summary) error {
 	return err
 }
 
-// Months returns the distinct months of the totals, in order.
+// Months returns the distinct values of TotalKey.Month in t, in ascending order.
 func (t Totals) Months() (months []string) {
 	for key := range t {
 		months = append(months, key.Month)
@@ -118,15 +132,18 @@ func (t Totals) Months() (months []string) {
 	return slices.Compact(months)
 }
 
-// MonthRange is the values of Summary.CountsIn from First to Last, both inclusive.
+// MonthRange selects the reporting periods from First to Last, inclusive. As in Summary.CountsIn, a period is a week or
+// a part of a week, and is named by its first day. For example, "2026-03-01" to "2026-03-31" selects all of March 2026.
 type MonthRange struct{ First, Last string }
 
-// Contains reports whether a month is within the range.
+// Contains reports whether a period, given as a value of Summary.CountsIn, is within the range.
 func (r MonthRange) Contains(month string) bool { return r.First <= month && month <= r.Last }
 
-// Revision tells whether the totals of a district under one Summary.CountsIn have changed.
+// Revision is a change counter for one district's summed statistics ([Totals]) in one reporting period. It lets a
+// caller tell whether cached totals are still current. Despite its name, Month identifies a week or part of a week, as
+// in [TotalKey].
 type Revision struct {
 	District, Month string
-	// Number is at least 1, and grows with every write that changes one of those totals.
+	// Number is at least 1, and increases with every write that changes the totals.
 	Number int64
 }

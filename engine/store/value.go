@@ -6,52 +6,63 @@ import (
 	"github.com/google/uuid"
 )
 
-// District is the head of a tenant, which owns cases and a register. It says where the district's log and register end,
-// and whether any background work is left to do. All fields are read at one moment.
+// District describes the current state of one district (tenant) in a store, and is also called the district's head. It
+// tells the engine in one read where the district's logs end, and whether any background work is pending. All fields
+// are read atomically.
 type District struct {
 	Name string
-	// Log and Register are the positions of the last entry and the last record.
+	// Log is the position of the last entry in the district's log, which lists the entries of all its cases. ConfigLog
+	// is the position of the last record in its configuration log.
 	Log       int64
 	ConfigLog int64
-	// Last is the latest time of any entry or record.
+	// Last is the latest time of any journal entry or configuration log record.
 	Last time.Time
 
-	// Delivered, Summarised, Corrected and Renewed are the values of [DeliveryCursor], [SummaryCursor],
-	// [CorrectionCursor] and [RenewalCursor].
+	// These cursors say how far the engine's background tasks have got, such as delivering messages between cases and
+	// writing case summaries. See [DeliveryCursor], [SummaryCursor], [CorrectionCursor] and [RenewalCursor].
 	Delivered, Summarised, Corrected, Renewed int64
-	// NextSweep is the earliest sweep bound, or zero if no case has one; see [Timers]. No timer is due before it. If
-	// none is due at the bound either, calling Due at that time moves the bound.
+	// NextSweep is when the engine should next call [Timers.Due], or zero if no timer is waiting. No timer is due
+	// earlier. NextSweep may be too early, in which case calling Due at that time moves it.
 	NextSweep time.Time
-	// Edition is the lowest edition of any summary, or 0 if there is none. So that a summary of edition 0 does not hide
-	// the others, it counts as -1. NextRenewal is the earliest RefreshAt among the summaries of the lowest edition, or
-	// zero if none of them has one.
+	// Edition and NextRenewal tell whether any case summary must be recomputed; see [District.HasOutdated]. Edition is
+	// the lowest version (Summary.Edition) among the summaries, or 0 if there are no summaries. To keep the two
+	// situations apart, an actual version of 0 is reported as -1. NextRenewal is the earliest non-zero RefreshAt among
+	// the summaries of the lowest version, or zero.
 	Edition     int64
 	NextRenewal time.Time
-	// HasDeferredChildren reports whether the district has an item of [DeferredChildKind].
+	// HasDeferredChildren reports whether a child case is waiting to be opened, that is, whether the district has an
+	// item of [DeferredChildKind].
 	HasDeferredChildren bool
 }
 
-// The names of the engine's own cursors, which are part of a district's head.
+// Names of the [Cursors] in which the engine's background tasks record their progress. A [District] includes the values
+// of these cursors.
 const (
-	// DeliveryCursor is the position of the log up to which the messages between cases are delivered.
+	// DeliveryCursor holds the log position up to which messages between cases have been delivered, such as a request
+	// to another office or its answer.
 	DeliveryCursor = "deliver"
-	// SummaryCursor is the position of the log up to which summaries are written.
+	// SummaryCursor holds the log position up to which case summaries have been written.
 	SummaryCursor = "summary"
-	// CorrectionCursor is the position of the register that has reached all cases.
+	// CorrectionCursor holds the configuration log position up to which changes have been applied to existing cases.
 	CorrectionCursor = "correct"
-	// RenewalCursor is the edition under which all summaries were last up to date.
+	// RenewalCursor holds a version number (Summary.Edition) instead of a position. It is the last version to which all
+	// the district's summaries were brought up to date.
 	RenewalCursor = "renewal-edition"
 )
 
-// DeferredChildKind is the kind of the items that name child cases which a district cannot open yet.
+// DeferredChildKind is the Item.Kind of a reminder to open a child case, such as a request from another office, that
+// the district cannot open yet.
 const DeferredChildKind = "child"
 
-// MayHaveDue reports whether [Timers.Due] could find a case at a time.
+// MayHaveDue reports whether a timer in the district may be due at the given time. If it returns false, there is no
+// need to call [Timers.Due].
 func (d *District) MayHaveDue(now time.Time) bool {
 	return !d.NextSweep.IsZero() && !d.NextSweep.After(now)
 }
 
-// HasOutdated reports whether [Summaries.Outdated] would find a case for an edition and a time.
+// HasOutdated reports whether any of the district's case summaries must be recomputed. The edition parameter is the
+// current version for summaries (Summary.Edition). The result is true exactly if [Summaries.Outdated] would find a
+// case, so a caller can skip that query if it is false.
 func (d *District) HasOutdated(edition int64, now time.Time) bool {
 	if d.Edition != edition {
 		return d.Edition != 0 && d.Edition < edition
@@ -59,14 +70,15 @@ func (d *District) HasOutdated(edition int64, now time.Time) bool {
 	return !d.NextRenewal.IsZero() && !d.NextRenewal.After(now)
 }
 
-// Listing says where a district is kept.
+// Listing is one district in the result of [Store.Directory].
 type Listing struct {
 	Name string
-	// Host names the machine, if the store has several. Districts of one host fail together.
+	// Host names the database machine that holds the district, if the store has several machines. Districts on the same
+	// host become unavailable together.
 	Host string
 }
 
-// Query selects cases of one district. An empty filter matches all.
+// Query selects one page of a district's cases for [Cases.List]. The zero Status selects both open and ended cases.
 type Query struct {
 	District string
 	Status   Status
@@ -76,11 +88,12 @@ type Query struct {
 	Limit int
 }
 
-// Dependents is what a store keeps of a case besides its row and its journal.
+// Dependents holds the data that a store keeps for a case besides its row and journal. An audit reads it to check it
+// against the journal.
 type Dependents struct {
-	// Private is what [PrivateValues.Private] returns for the case.
+	// Private holds the case's personal values, as returned by [PrivateValues.Private].
 	Private []PrivateValue
-	// Summary is zero if the case has none.
+	// Summary is zero if no summary of the case has been written.
 	Summary Summary
 	// NumberResolves reports whether [Cases.CaseByNumber] finds the case by the number in its row.
 	NumberResolves bool
@@ -104,14 +117,16 @@ type Key struct {
 	Case     uuid.UUID
 }
 
-// PageKey is a position in a list sorted by time and case id. In a sweep the time is the
-// sweep bound.
+// PageKey says where one page of a list of cases ended, so that the next call can continue from there. The list is
+// sorted by a time and then by case id. For [Summaries.Summaries], the query's Order selects the time. For
+// [Timers.Due], it is when the case's timers are next to be checked.
 type PageKey struct {
 	At   time.Time
 	Case uuid.UUID
 }
 
-// ConfigLogRecord is one record of a district's register. Bytes is exactly what was hashed.
+// ConfigLogRecord is the stored form of one change to a district's configuration, such as its staff or calendar. Bytes
+// is the encoded record, and Hash is the hash of exactly those bytes. See [ConfigLogs].
 type ConfigLogRecord struct {
 	Position int64
 	At       time.Time
@@ -120,44 +135,48 @@ type ConfigLogRecord struct {
 	Hash     [32]byte
 }
 
-// EpochKind is the kind of a register record that marks a break in the district's history, such as
-// a restore. Whatever was decided before it can no longer be committed; see Change.Epoch.
+// EpochKind is the ConfigLogRecord.Kind of a record that begins an epoch. An epoch is one generation of a district's
+// data, and a new epoch begins after a break such as a restore from backup. A change that was decided in an earlier
+// epoch can no longer be committed; see Change.Epoch.
 const EpochKind = "epoch"
 
-// Item is a value in [Items]. District, Kind and Name identify it.
+// Item is one value in the key-value store [Items]. District, Kind and Name together form its key.
 type Item struct {
 	District string
 	Kind     string
 	Name     string
 	Value    []byte
-	// IsErasure tells PutItems that the value which this item replaces may hold personal data, so the store should
-	// search for copies of it, however slowly. The flag is not stored.
+	// IsErasure tells [Items.PutItems] that the value being replaced may hold personal data. The store should then
+	// remove leftover copies of the old value from its files, even if that is slow. The flag itself is not stored.
 	IsErasure bool
 }
 
-// Copy describes a store that is a copy of another.
+// Copy describes a store that is a backup of another store. See [CopyMarker].
 type Copy struct {
 	// At is the time as of which the copy was made, or zero if the store is not a copy.
 	At time.Time
-	// ForAudit means that personal values, attachments and secrets were left out. Such a copy cannot be written to.
+	// ForAudit means that the copy is for auditors, and has no personal values, attachments or secrets. Such a copy
+	// cannot be written to.
 	ForAudit bool
-	// Virtual means that the original has a virtual clock, which the copy keeps once it is written
-	// to.
+	// Virtual means that the original store has a virtual (simulated) clock. If the copy is later written to, it has a
+	// virtual clock too.
 	Virtual bool
 }
 
-// Definition is the file of one procedure version.
+// Definition is the source file of one version of a procedure, as kept in [Definitions].
 type Definition struct {
 	Procedure string
 	Version   string
-	// RulesHash and TextsHash are 64 hex digits each.
+	// RulesHash identifies the procedure's rules, and TextsHash identifies its wording, such as titles. Each is 64 hex
+	// digits.
 	RulesHash string
 	TextsHash string
-	// Source is the file as it was read.
+	// Source is the unmodified content of the file.
 	Source []byte
 }
 
-// Contradicts reports whether o has the same procedure and version but another rules hash.
+// Contradicts reports whether d and o give different rules for the same version of a procedure. A store refuses to hold
+// both, because the rules of a published version must never change.
 func (d Definition) Contradicts(o Definition) bool {
 	return d.Procedure == o.Procedure && d.Version == o.Version && d.RulesHash != o.RulesHash
 }

@@ -1,12 +1,15 @@
-// Package checkpoint writes and reads seals, and verifies each against the previous one. A seal is a
-// signed checkpoint of one district's log and register. Once an independent witness keeps it, the
-// operator of the database can no longer rewrite what it covers without an audit noticing. A program that
-// embeds the engine does not need this package, unless it makes or checks seals with package audit.
+// Package checkpoint signs, parses and verifies checkpoints, which make tampering with a district's history detectable.
+// It is used by package audit and by witnesses, the independent parties who save checkpoints. A program that embeds the
+// engine needs it only to produce or check checkpoints.
 //
-// The operator holds the signing key, so a signature alone cannot prevent tampering. It prevents a district
-// from denying its seal, and a witness from forging one. For the format, see cmd/motcua/docs/reference/proofs.md.
+// A checkpoint is a signed hash of one district's log of journal entries and of its configuration log. Once a witness
+// has saved a checkpoint, the database's operator cannot change the history that it covers without an audit noticing.
 //
-//	next, err := seal.Parse(text)
+// The operator holds the signing key, so the signature alone does not prevent tampering. The signature prevents a
+// district from disowning a checkpoint, and a witness from forging one. For the format, see
+// cmd/motcua/docs/reference/proofs.md.
+//
+//	next, err := checkpoint.Parse(text)
 //	err = next.Extends(last, &proof) // nil if nothing that last covers has changed
 //
 // The API of this package may change in any release.
@@ -31,48 +34,55 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Body is what a seal states.
+// Body is the content of a checkpoint, without the signature. It gives the size and hash of a district's journal
+// entries, and of its configuration log, at one moment.
 type Body struct {
 	District string
-	// Log and Register are the sizes and roots of the trees over the district's entries and over the
-	// records of its register.
+	// Log is the size and root hash of the Merkle tree over the district's journal entries. ConfigLog is the same for
+	// the records of its configuration log.
 	Log, ConfigLog tlog.Tree
-	// Epoch is the id of the district's latest epoch, or "" if its history is unbroken.
+	// Epoch identifies the latest database restore or other break in the district's history. It is "" if there has been
+	// none.
 	Epoch string
 }
 
-// Signed is a checkpoint whose signature is valid under the key that it names.
+// Signed is a checkpoint whose signature has been verified against the public key in the checkpoint itself.
 type Signed struct {
 	Body
-	// Key is the verifier key, in the form of package note. It is the district's only if it equals
-	// the key of the first seal that a witness received.
+	// Key is the public key, in the verifier key format of package note. Anybody can sign with a key of their own, so
+	// trust Key only if it equals the key of the first checkpoint that was received from the district.
 	Key string
-	// Text is the seal as it is handed over.
+	// Text is the complete signed text, as it is sent and saved.
 	Text string
 }
 
-// Kept is a seal that a witness keeps.
+// Kept is a checkpoint that a witness has saved. A witness is an independent party who collects checkpoints to detect
+// tampering.
 type Kept struct {
 	Signed
-	// Received is when it arrived, by the witness's clock.
+	// Received is when the checkpoint arrived, by the witness's clock.
 	Received time.Time
-	// Contradicts is set if the witness found that it contradicts an earlier seal, with no restore
-	// to explain that.
+	// Contradicts reports whether the witness found that this checkpoint contradicts an earlier checkpoint, and no
+	// database restore explains the contradiction.
 	Contradicts bool
 }
 
-// Archive is what a witness keeps.
+// Archive gives access to the checkpoints that a witness has saved. A witness is an independent party who collects
+// checkpoints to detect tampering.
 type Archive interface {
-	// Districts returns the districts that have a seal, sorted.
+	// Districts returns the sorted IDs of the districts that have at least one saved checkpoint.
 	Districts() ([]string, error)
-	// Checkpoints returns the seals of a district in the order of their receipt, or none.
+	// Checkpoints returns a district's checkpoints in the order in which they were received. The result is empty if
+	// there are none.
 	Checkpoints(district string) ([]Kept, error)
 }
 
-// Until returns the part of an archive that was received at or before a time. Compare a database copy
-// only with the seals received before the copy was requested, because later seals cover newer entries.
+// Until returns a view of the archive without the checkpoints that were received after the given time. Use it when
+// auditing a copy of a database, and pass the time at which the copy was requested. Later checkpoints cover entries
+// that the copy may not have.
 func Until(a Archive, at time.Time) Archive { return earlyPart{a, at} }
 
+// earlyPart is the Archive returned by [Until].
 type earlyPart struct {
 	all   Archive
 	until time.Time
@@ -101,20 +111,22 @@ func (a earlyPart) Districts() (districts []string, err error) {
 const (
 	originPrefix = "motcua/"
 	noEpoch      = "-"
-	// maxSize bounds the size of a tree, far below where the arithmetic of package tlog overflows.
+	// maxSize is the largest accepted tree size. It is far below the size at which arithmetic in package tlog
+	// overflows.
 	maxSize = 1 << 48
 )
 
-// body returns the text that is signed.
+// body formats c as the text to be signed. The key parameter is the public key, which is part of that text.
 func (c Body) body(key string) string {
 	return fmt.Sprintf("%s%s\n%d\n%s\nregister %d %s %s\nkey %s\n",
 		originPrefix, c.District, c.Log.N, c.Log.Hash, c.ConfigLog.N, c.ConfigLog.Hash, cmp.Or(c.Epoch, noEpoch), key)
 }
 
-// Sign returns the seal of a checkpoint. Its key is derived from the district's secret, and the
-// same arguments always give the same text.
+// Sign signs c with a key that is derived from the district's secret. It is deterministic: the same body and secret
+// always give the same signed text.
 func (c Body) Sign(secret []byte) (Signed, error) {
-	// GenerateKey reads the seed in place of random bytes, so the key needs no storage of its own.
+	// Give GenerateKey a seed derived from the secret instead of random bytes, so that the key does not have to be
+	// stored.
 	seed := hmac.New(sha256.New, secret)
 	seed.Write([]byte("motcua-seal-key-1\n"))
 	private, public, err := note.GenerateKey(bytes.NewReader(seed.Sum(nil)), originPrefix+c.District)
@@ -133,7 +145,7 @@ func (c Body) Sign(secret []byte) (Signed, error) {
 	return Parse(string(text))
 }
 
-// form matches a whole seal. A district's id is safe as the name of a folder.
+// form matches the complete text of one checkpoint. It accepts only district IDs that are safe to use as folder names.
 var form = regexp.MustCompile(`^` + originPrefix + `([\w][\w-]*)\n(\d+)\n(\S+)\nregister (\d+) (\S+) (\S+)\nkey (\S+)\n\n— \S+ \S+\n$`)
 
 var (
@@ -141,7 +153,8 @@ var (
 	errSignature = i18n.NewError("the signature does not match the checkpoint's text; if its lines were wrapped in transit, ask for the checkpoint as an attachment")
 )
 
-// Parse reads exactly one seal and verifies its signature. The error is an [i18n.Error].
+// Parse parses the text of exactly one checkpoint, and verifies its signature against the public key in the text. The
+// caller must check that the key is the district's; see [Signed.Key]. Any error is an [i18n.Error].
 func Parse(text string) (Signed, error) {
 	parts := form.FindStringSubmatch(text)
 	if parts == nil {
@@ -157,7 +170,7 @@ func Parse(text string) (Signed, error) {
 	}
 	key := parts[7]
 
-	// Writing the body again shows whether the text says exactly what was read from it.
+	// Format the body again and compare, to reject values that are malformed or not in canonical form.
 	if !strings.HasPrefix(text, body.body(key)) {
 		return Signed{}, errForm
 	}
@@ -166,7 +179,7 @@ func Parse(text string) (Signed, error) {
 	if err != nil {
 		return Signed{}, errForm
 	}
-	// Sign names the key after the district, so a key with another name is not that of this seal.
+	// Sign names the key after the district, so reject a key with any other name.
 	if verifier.Name() != originPrefix+body.District {
 		return Signed{}, errForm
 	}
@@ -175,16 +188,16 @@ func Parse(text string) (Signed, error) {
 		return Signed{}, errSignature
 	}
 
-	// Package note ignores the unused bits in the last base64 digit of a signature. Refuse a text in which they are
-	// set, or somebody without the key could change that digit and still have a valid seal.
+	// Package note ignores the unused bits in the last base64 digit of a signature. Require them to be zero, because
+	// otherwise somebody without the key could change that digit and still have a valid checkpoint.
 	if _, err := base64.StdEncoding.Strict().DecodeString(signed.Sigs[0].Base64); err != nil {
 		return Signed{}, errForm
 	}
 	return Signed{Body: body, Key: key, Text: text}, nil
 }
 
-// parseTree reads a size and a root. What it cannot read is written differently afterwards, which
-// is how Parse notices.
+// parseTree parses a Merkle tree's decimal size and base64 root hash. It ignores errors, because [Parse] detects
+// invalid input by formatting the result and comparing it with the original text.
 func parseTree(size, root string) (t tlog.Tree) {
 	t.N, _ = strconv.ParseInt(size, 10, 64)
 	t.N = min(t.N, maxSize)
@@ -192,8 +205,8 @@ func parseTree(size, root string) (t tlog.Tree) {
 	return t
 }
 
-// ParseAll reads one or more seals that follow each other, as a person may have pasted them: it
-// ignores empty lines, and spaces around a line. The error is an [i18n.Error].
+// ParseAll parses and verifies one or more consecutive checkpoints, as [Parse] does. It ignores empty lines and spaces
+// around lines, because the text may have been pasted by hand. Any error is an [i18n.Error].
 func ParseAll(text string) (all []Signed, err error) {
 	text = strings.TrimPrefix(text, "\ufeff") // the byte order mark that some editors add
 
@@ -208,7 +221,7 @@ func ParseAll(text string) (all []Signed, err error) {
 			continue
 		}
 
-		// The signature ends a seal, and has an empty line before it.
+		// The signature line ends a checkpoint. Put back the empty line that the format requires before it.
 		parsed, err := Parse(body.String() + "\n" + line + "\n")
 		if err != nil {
 			return nil, err
@@ -224,10 +237,10 @@ func ParseAll(text string) (all []Signed, err error) {
 	return all, nil
 }
 
-// Hashes is a proof in its wire format: hashes in base64.
+// Hashes is a Merkle tree proof in its wire format, a list of base64 hashes.
 type Hashes []string
 
-// Encode returns the Hashes of a proof. The result is never nil.
+// Encode converts a Merkle tree proof to its wire format. The result is never nil.
 func Encode(proof []tlog.Hash) Hashes {
 	texts := make(Hashes, len(proof))
 	for i, h := range proof {
@@ -236,7 +249,8 @@ func Encode(proof []tlog.Hash) Hashes {
 	return texts
 }
 
-// decode returns the proof. What is not exactly a hash becomes the zero hash, which proves nothing.
+// decode parses the base64 hashes of a proof. An invalid or non-canonical hash becomes the zero hash, so that verifying
+// the proof fails.
 func (texts Hashes) decode() []tlog.Hash {
 	proof := make([]tlog.Hash, len(texts))
 	for i, text := range texts {
@@ -247,19 +261,21 @@ func (texts Hashes) decode() []tlog.Hash {
 	return proof
 }
 
-// Includes reports whether the hashes are the inclusion proof of a leaf at a position of a tree,
-// counted from 1.
+// Includes treats the hashes as a Merkle inclusion proof, and reports whether they prove that the tree contains leaf at
+// the given position. Positions start at 1.
 func (texts Hashes) Includes(t tlog.Tree, position int64, leaf tlog.Hash) bool {
 	return position > 0 && tlog.CheckRecord(texts.decode(), t.N, t.Hash, position-1, leaf) == nil
 }
 
-// Consistency holds the RFC 6962 consistency proofs from one seal to a later one. A proof is empty
-// if its tree was empty or has not grown.
+// Consistency holds the RFC 6962 consistency proofs which show that a district's two logs were only appended to between
+// two checkpoints. A log's proof is empty if the log was empty at the earlier checkpoint, or has not grown since.
 type Consistency struct{ Log, ConfigLog Hashes }
 
-// Extends checks that s is signed with the key of last, an earlier seal of the same district, and has everything that
-// last covers. If proof is nil, a tree that has grown passes unchecked. The error is an [i18n.Error] that says which
-// check failed.
+// Extends checks that a district's logs have only been appended to since an earlier checkpoint. The receiver is the new
+// checkpoint, and the first argument is the earlier one. Both must be signed with the same key. Extends returns nil on
+// success, and otherwise an [i18n.Error] that says which check failed.
+//
+// If proof is nil, Extends cannot verify a log that has grown, and accepts that log unchecked.
 func (s Signed) Extends(last Signed, proof *Consistency) error {
 	if s.Key != last.Key {
 		return i18n.NewError("the checkpoint is signed with a different key from the earlier checkpoint")
@@ -282,8 +298,8 @@ func (s Signed) Extends(last Signed, proof *Consistency) error {
 			return i18n.NewError("%v has shrunk from %d to %d entries", tree.name, before.N, after.N)
 		}
 
-		// Any tree extends an empty one. A caller that has only the two seals passes no proof, and growth then cannot be
-		// told from a rewrite. A tree that has not grown is checked even so: its root must be the same.
+		// Any tree extends an empty tree. Without a proof, growth cannot be distinguished from a rewrite, so skip that
+		// case too. A tree that has not grown needs no proof: its root must be unchanged.
 		lacksProof := after.N > before.N && proof == nil
 		if before.N == 0 || lacksProof {
 			continue

@@ -6,25 +6,27 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Status says how a seal relates to the one that a witness had before.
+// Status is the outcome of comparing a district's new checkpoint with the previously saved checkpoint.
 type Status string
 
-// The values of Status.
+// The possible outcomes when a witness, an independent party, fetches a district's checkpoint (a signed hash of its
+// logs) and compares it with the previous one.
 const (
-	StatusFirst       Status = "first"       // there was none
-	StatusProved      Status = "proved"      // it has everything that the earlier one covers
-	StatusUnproved    Status = "unproved"    // it covers more, and came without a proof
-	StatusContradicts Status = "contradicts" // both are kept
-	StatusMissing     Status = "missing"     // none could be taken
+	StatusFirst       Status = "first"       // no earlier checkpoint had been saved
+	StatusProved      Status = "proved"      // the history that the earlier checkpoint covers is unchanged
+	StatusUnproved    Status = "unproved"    // the checkpoint has changed, but came without a consistency proof
+	StatusContradicts Status = "contradicts" // the checkpoint contradicts the earlier one, and both are saved
+	StatusMissing     Status = "missing"     // no checkpoint could be obtained
 )
 
-// Witnessed is what a witness did about one district.
+// Witnessed is the result of one attempt to obtain, verify and save a district's checkpoint (a signed hash of its
+// logs).
 type Witnessed struct {
-	District string     `json:"district"`         // the id of the district
-	Status   Status     `json:"status"`           // how the seal relates to the one before
-	Entries  int64      `json:"size"`             // the number of entries of the log that it covers
-	Received time.Time  `json:"received"`         // by the witness's clock
-	File     string     `json:"file,omitempty"`   // where the seal is kept
-	Earlier  *time.Time `json:"earlier"`          // when the seal that it was held against was received
-	Message  i18n.Text  `json:"message,omitzero"` // what contradicts, or why no seal was taken
+	District string     `json:"district"`         // the district's ID
+	Status   Status     `json:"status"`           // the outcome of the comparison with the previous checkpoint
+	Entries  int64      `json:"size"`             // the number of journal entries that the checkpoint covers
+	Received time.Time  `json:"received"`         // when the checkpoint arrived, by the receiver's clock
+	File     string     `json:"file,omitempty"`   // the file in which the checkpoint was saved
+	Earlier  *time.Time `json:"earlier"`          // when the previous checkpoint arrived, or null if none was compared
+	Message  i18n.Text  `json:"message,omitzero"` // the contradiction, or why no checkpoint was obtained
 }

@@ -17,13 +17,17 @@ import (
 )
 
 const (
-	// tokenNotice is how long before a token expires somebody must replace it.
+	// tokenNotice is the longest advance warning that administrators get before an API token expires.
 	tokenNotice = 14 * 24 * time.Hour
-	// temporaryToken is the life below which a token is meant to expire.
+	// temporaryToken is the lifetime below which a token is assumed to be temporary, so that its expiry needs no
+	// warning.
 	temporaryToken = 7 * 24 * time.Hour
 )
 
-// notice returns how long before its expiry a token must be replaced, or 0 if it is temporary.
+// notice returns the warning period for an API token: how long before its expiry administrators are told to replace it.
+// The period is a third of the token's lifetime, up to 14 days. For example, a 30-day token gets 10 days' warning.
+//
+// The result is 0 if the lifetime is under a week, because such a token is assumed to be temporary.
 func (g *grant) notice() time.Duration {
 	lifetime := g.Expires.Sub(g.Created)
 	if lifetime < temporaryToken {
@@ -32,8 +36,11 @@ func (g *grant) notice() time.Duration {
 	return min(tokenNotice, lifetime/3)
 }
 
-// isReplacedBy reports whether another token of the same holder was issued to succeed this one. One that was issued
-// long before the expiry is taken to belong to another program.
+// isReplacedBy reports whether a newer API token appears to be the successor of g, so that nobody needs a warning that
+// g will expire. The caller must pass a token of the same officer or service.
+//
+// A successor lasts at least a week, and expires later than g. It must also have been issued at most two warning
+// periods (g.notice) before g expires, because an older token is assumed to be for a different program.
 func (g *grant) isReplacedBy(other grant) bool {
 	isLasting := other.notice() > 0
 	expiresLater := other.Expires.After(g.Expires)
@@ -41,17 +48,24 @@ func (g *grant) isReplacedBy(other grant) bool {
 	return isLasting && expiresLater && isIssuedNearExpiry
 }
 
-// Alerts returns alerts about the expiry of tokens that have not been replaced, in all reachable districts. An alert is
-// due 14 days before the expiry, or in the last third of a life shorter than six weeks. It stays due for as long again
-// after the expiry, unless the token is revoked, is replaced or is of no use for another reason. The alert for a token
-// that lives less than a week only counts down to the expiry, and then ends. Alerts checks no right and writes nothing.
+// Alerts returns an alert for each API token that has not been replaced by a newer token, so that administrators can
+// replace it before it expires. It covers all reachable districts. The result includes alerts that are not due yet, so
+// that monitoring can count down to them.
+//
+// An alert becomes due 14 days before the token expires, and ends 14 days after that expiry. If the token's lifetime is
+// under six weeks, both periods are a third of the lifetime. If it is under a week, the token is assumed to be
+// temporary, and its alert never becomes due.
+//
+// A due alert is omitted if the token is unusable anyway, for example because its officer has left. Alerts checks no
+// permissions and writes nothing.
 func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	// Missing drops the error that says that only some districts did not answer. items then has those of the others.
+	// Ignore the error if it says only that some districts are unreachable. In that case items has the tokens of the
+	// other districts.
 	items, err := a.host.Districts.Items(ctx, kv.Token, "")
 	if _, err := directory.Missing(err); err != nil {
 		return nil, err
@@ -62,15 +76,15 @@ func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 		for _, token := range tokens {
 			left := token.Expires.Sub(now) - token.notice()
 			alert := adminview.Alert{What: "token", District: token.district, Left: left}
-			// An alert about a token that nobody revokes must end some time, and one about a replaced token asks for
-			// what has been done. Left is -notice at the expiry, so the alert outlasts that by one more notice.
+			// Drop the alert if the token has been replaced, or expired long ago; otherwise it would last until
+			// somebody revoked the token. Left is -notice at the expiry, so -2*notice is one notice period later.
 			isLongExpired := alert.Left < -2*token.notice()
 			if isLongExpired || slices.ContainsFunc(tokens, token.isReplacedBy) {
 				continue
 			}
 
-			// Only a due alert is worth reading a register for. The others are returned without a cause, so that
-			// monitoring can count down to them.
+			// Add the cause only to a due alert, because that requires reading the district's configuration. The other
+			// alerts are only for monitoring to count down.
 			if alert.IsDue() {
 				if isRelevant := a.explain(ctx, &alert, &token); !isRelevant {
 					continue
@@ -82,10 +96,11 @@ func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 	return alerts, nil
 }
 
-// tokenHolder is the officer or the service of a district as whom a token acts.
+// tokenHolder identifies the owner of an API token: an officer or a service (an external program) in a district.
 type tokenHolder struct{ district, officer, service string }
 
-// tokensByHolder decodes stored tokens and groups them. It skips a token that cannot be read, which lets nobody in.
+// tokensByHolder decodes stored API tokens, and groups them by the officer or service that owns them. It skips a token
+// that cannot be decoded, because nobody can authenticate with such a token.
 func tokensByHolder(items []store.Item) map[tokenHolder][]grant {
 	byHolder := map[tokenHolder][]grant{}
 	for _, item := range items {
@@ -109,22 +124,23 @@ func (g *grant) serviceName() string {
 	return g.Service.Name
 }
 
-// explain adds the cause and the remedy to the alert about a token. It reports false if the token is of no use here
-// anyway, or if the roster of its district cannot be read.
+// explain fills in the Cause and Remedy of an alert about an expiring API token, and reports whether the alert should
+// be shown. It returns false if the token is unusable anyway, for example because its officer has left, or if the
+// district's staff list cannot be read.
 func (a *Access) explain(ctx context.Context, alert *adminview.Alert, token *grant) bool {
-	// One district that cannot be read must not suppress the alerts of the others, so the error is dropped.
+	// Ignore the error, so that one unreadable district does not suppress the alerts of the others.
 	roster, err := a.roster(ctx, token.district)
 	if err != nil {
 		return false
 	}
 
-	// A district that has moved to another database took its tokens along. checkToken refuses them too, but this test
-	// reads nothing from the store, and so cannot fail. meta is nil if this node has none in memory.
+	// If the district was relocated to another database, its tokens are managed there. checkToken detects that too, but
+	// it reads the store and so can fail. This check uses only the cache; meta is nil if the district is not cached.
 	if meta := a.host.Node.ConfigLogs.LastMetadata(token.district); meta != nil && meta.HasLeft {
 		return false
 	}
-	// A token that has lost its holder, or that checkToken finds invalid, needs no successor. Any other error of
-	// checkToken, such as that the district awaits approval, may be temporary, so the alert stays.
+	// A token needs no replacement if its owner is gone or if it is permanently invalid. Other errors from checkToken
+	// may be temporary, such as a restore that awaits approval, so keep the alert for those.
 	if !token.hasHolder(roster) || errors.Is(a.checkToken(ctx, token), errs.ErrUnauthenticated) {
 		return false
 	}

@@ -12,17 +12,19 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
-// applicantSession is the stored form of an applicant's session. It is kept under the hash of the login, so signing
-// in again replaces it, and no login can fill the store with sessions.
+// applicantSession is the stored form of an applicant's browser session. Its key is the hash of the applicant's login,
+// so signing in again replaces the session, and one applicant cannot fill the store with sessions.
 type applicantSession struct {
-	// SecretHash is the hash of the cookie's secret.
+	// SecretHash is the hash of the secret in the session cookie.
 	SecretHash string    `json:"secret_hash"`
 	Expires    time.Time `json:"until"`
 }
 
-// StartApplicantSession starts a session for an applicant whom an identity provider has authenticated, and returns the
-// secret for its cookie. It ends the login's earlier session. Requests do not prolong the session, so it lasts twice
-// Config.Idle. Its secret signs no officer in.
+// StartApplicantSession starts a browser session for an applicant whom an external identity provider has authenticated,
+// and returns the secret to put in the session cookie. Any earlier session with the same login ends.
+//
+// The session lasts for twice [Config.Idle], and requests do not extend it. The secret cannot be used to sign in as an
+// officer.
 func (a *Access) StartApplicantSession(ctx context.Context, login string) (secret string, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
@@ -33,7 +35,7 @@ func (a *Access) StartApplicantSession(ctx context.Context, login string) (secre
 		return "", err
 	}
 
-	// The secret names the login, which leads to the stored session.
+	// Include the login in the secret, so that AuthenticateApplicant can find the stored session.
 	secret = rand.Text() + "." + login
 	session := applicantSession{SecretHash: hash(secret), Expires: now.Add(2 * a.config.Idle)}
 	if err := kv.ApplicantSession.Put(ctx, a.items, kv.WholeStore, hash(login), session); err != nil {
@@ -42,16 +44,18 @@ func (a *Access) StartApplicantSession(ctx context.Context, login string) (secre
 	return secret, nil
 }
 
-// sweepApplicantSessions deletes the expired sessions, or the store would keep a trace of everybody who has ever signed
-// in. That reads all sessions, so an Access does it at most once in Config.Idle. Whoever replaces an expired session at
-// that very moment may lose the new one, and must sign in again.
+// sweepApplicantSessions deletes the expired sessions of applicants, so that the store does not keep a trace of
+// everybody who has ever signed in. It is called on each applicant sign-in. Because it reads all sessions, it does
+// nothing if the previous sweep was less than Config.Idle ago.
+//
+// An applicant who replaces an expired session during a sweep may lose the new session, and must then sign in again.
 func (a *Access) sweepApplicantSessions(ctx context.Context, now time.Time) error {
 	last := a.applicantsSwept.Load()
 	if last != nil && now.Sub(*last) < a.config.Idle {
 		return nil
 	}
 	isFirst := a.applicantsSwept.CompareAndSwap(last, &now)
-	if !isFirst { // another sign-in is sweeping
+	if !isFirst { // a concurrent sign-in is already sweeping
 		return nil
 	}
 
@@ -71,7 +75,8 @@ func (a *Access) sweepApplicantSessions(ctx context.Context, now time.Time) erro
 	return kv.ApplicantSession.Delete(ctx, a.items, kv.WholeStore, expired...)
 }
 
-// AuthenticateApplicant returns the login of an applicant's session, or ErrUnauthenticated.
+// AuthenticateApplicant checks the secret from an applicant's session cookie, and returns the login that was passed to
+// [Access.StartApplicantSession]. It returns ErrUnauthenticated if the secret is wrong or the session has ended.
 func (a *Access) AuthenticateApplicant(ctx context.Context, secret string) (login string, err error) {
 	_, login, _ = strings.Cut(secret, ".")
 	session, err := load[applicantSession](ctx, a, kv.ApplicantSession, kv.WholeStore, hash(login))

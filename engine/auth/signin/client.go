@@ -18,8 +18,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Client manages tokens and invitations as one caller. Like [engine.Client] it checks the caller's right, and returns
-// complete responses. An empty district is the caller's own; for the operator it is all districts.
+// Client manages API tokens and invitations (links for setting a password) on behalf of one caller, and checks that
+// caller's rights. Create a Client with [Access.As] for an officer, or with [Access.Operator] for the server's
+// operator, who has unrestricted rights.
+//
+// In its methods, an empty district parameter means the caller's own district. When the operator lists or revokes
+// tokens, it means all districts.
 type Client struct {
 	access *Access
 	engine *engine.Client
@@ -27,26 +31,30 @@ type Client struct {
 	lang   i18n.Lang
 }
 
-// As returns a client for an officer, whose responses are in the language lang.
+// As returns a client that acts with the rights of the given officer, and responds in the given language.
 func (a *Access) As(who view.Identity, lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.As(who), who: who, lang: lang}
 }
 
-// Operator returns a client that checks no right, for callers with direct access to the database.
+// Operator returns a client with unrestricted rights. It is for callers who have direct access to the database anyway,
+// such as the command line.
 func (a *Access) Operator(lang i18n.Lang) *Client {
 	return &Client{access: a, engine: a.engine.Operator(), lang: lang}
 }
 
-// MaxTokenLifetime is the longest that a token is valid.
+// MaxTokenLifetime is the longest lifetime that an API token can be given.
 const MaxTokenLifetime = 366 * 24 * time.Hour
 
-// idLength is the number of hex digits of the hash that form a token's id.
+// idLength is the length of a token's ID, which consists of the first hex digits of the hash of the token's secret.
 const idLength = 12
 
-// NewToken creates a token with which a program acts as an officer, or as the caller if officer is "". Its secret is
-// in the response, and cannot be retrieved later. The token is valid for life, unless it is revoked or the officer
-// loses their post. If they made it themselves, it is also refused once they gain a post that requires a second
-// factor. life is at most MaxTokenLifetime.
+// NewToken creates an API token with which a program can act as an officer. If the officer parameter is "", the token
+// is for the caller. The result contains the token's secret, which cannot be retrieved later. The lifetime must be
+// positive and at most [MaxTokenLifetime].
+//
+// The token stops working early if it is revoked or if the officer leaves. Some posts, such as head of a unit, require
+// two-factor authentication. If an officer without such a post creates a token and later gets such a post, the token is
+// rejected for as long as the officer has the post.
 func (c *Client) NewToken(ctx context.Context, district, officer string, lifetime time.Duration) (authview.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	officer = cmp.Or(officer, c.who.Officer)
@@ -65,12 +73,16 @@ func (c *Client) NewToken(ctx context.Context, district, officer string, lifetim
 	return c.issueToken(ctx, token, lifetime)
 }
 
-// isOperator reports whether the client is one from [Access.Operator]. A service may name no officer either, so ask
-// only after checking a right that no service has.
+// isOperator reports whether the client was made by [Access.Operator], and so has unrestricted rights. It also returns
+// true for a service (an external program) that acts for no officer. Call it only after a permission check that rejects
+// services.
 func (c *Client) isOperator() bool { return c.who.Officer == "" }
 
-// issueToken stores a token and describes it, with its secret. The caller has checked the right to issue it. If the
-// roster cannot be read afterwards, it returns the token beside the error, because the secret cannot be had again.
+// issueToken stores a new API token, and returns its description together with its secret. The caller must have checked
+// the permission to issue the token.
+//
+// If the token is stored but the district's staff list then cannot be read, issueToken returns both the token and the
+// error, because the secret cannot be retrieved later.
 func (c *Client) issueToken(ctx context.Context, token grant, lifetime time.Duration) (authview.Token, error) {
 	if lifetime <= 0 || lifetime > MaxTokenLifetime {
 		return authview.Token{}, &errs.Error{
@@ -87,13 +99,14 @@ func (c *Client) issueToken(ctx context.Context, token grant, lifetime time.Dura
 	roster, err := c.access.roster(ctx, token.district)
 	doc := c.describe(&token, roster)
 	doc.Secret = secret
-	// A new token is suspended while its district awaits approval. The check serves only to tell the caller so, and its
-	// other errors are ignored.
+	// After the database has been restored or relocated, no token works until an administrator approves it. Tell the
+	// caller about that. This is only for information, so ignore other errors.
 	doc.IsSuspended = errors.Is(c.access.checkToken(ctx, &token), ErrUnapproved)
 	return doc, err
 }
 
-// describe returns a token as it is listed, without its secret.
+// describe converts a stored API token to the form that is shown to users, which does not include the secret. The
+// roster supplies the names of the officer and the district.
 func (c *Client) describe(token *grant, roster Roster) authview.Token {
 	name := cmp.Or(roster.People[token.Officer].Name, token.Officer)
 	if token.Service != nil {
@@ -113,8 +126,11 @@ func (c *Client) describe(token *grant, roster Roster) authview.Token {
 	}
 }
 
-// Tokens returns the valid and the suspended tokens of a district's lineage that the caller may see, the oldest
-// first.
+// Tokens lists the API tokens of a district that the caller may see, oldest first. It includes the tokens of districts
+// that were merged into this one. It omits expired and invalid tokens.
+//
+// After the database has been restored or relocated, tokens do not work until an administrator approves it. Such tokens
+// are listed, and marked as suspended.
 func (c *Client) Tokens(ctx context.Context, district string) (authview.Tokens, error) {
 	now, err := c.access.engine.Now(ctx)
 	if err != nil {
@@ -135,15 +151,17 @@ func (c *Client) Tokens(ctx context.Context, district string) (authview.Tokens, 
 
 		isSuspended := false
 		switch err := c.access.checkToken(ctx, token); {
-		case errors.Is(err, ErrUnapproved): // the database was restored or moved, and awaits approval
+		case errors.Is(err, ErrUnapproved): // the database was restored or relocated, and awaits approval
 			isSuspended = true
-		case errors.Is(err, errs.ErrUnauthenticated): // it is invalid, as when its issuer has lost the right
+		// Omit an invalid token, such as a service's token whose issuer has lost the right to issue it.
+		case errors.Is(err, errs.ErrUnauthenticated):
 			continue
 		case err != nil:
 			return authview.Tokens{}, err
 		}
 
-		// checkToken tests neither the holder nor the expiry, and such tokens may still be stored.
+		// Also omit a token that has expired or whose owner has left. Such a token may still be stored, and checkToken
+		// does not detect it.
 		if token.hasHolder(roster) && now.Before(token.Expires) {
 			described := c.describe(token, roster)
 			described.IsSuspended = isSuspended
@@ -157,8 +175,12 @@ func (c *Client) Tokens(ctx context.Context, district string) (authview.Tokens, 
 	return doc, nil
 }
 
-// tokens returns the tokens of a lineage on which the caller may perform op, expired ones included. The operator also
-// gets those that cover the lineage's province or, without a district, the tokens of all districts.
+// tokens returns the stored API tokens that the caller may list or revoke. The op parameter says which of these two
+// permissions to check. The result covers the given district and the districts that were merged into it, and includes
+// expired tokens.
+//
+// The server's operator, who has unrestricted rights, also gets the tokens that are valid throughout the district's
+// province. If district is "", the operator gets the tokens of all districts.
 func (c *Client) tokens(ctx context.Context, op auth.Operation, district string) ([]grant, error) {
 	district = cmp.Or(district, c.who.District)
 	client := c.engine.InDistrict(district)
@@ -171,8 +193,8 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 		return nil, err
 	}
 
-	// The token of a province may be kept by another of its districts, and only the operator manages it. Without a
-	// district, listGrants has returned all tokens already.
+	// A province-wide token may be stored in another district of the province, and only the operator manages it. If
+	// district is "", listGrants has already returned all tokens.
 	if c.isOperator() && district != "" {
 		covering, err := c.access.provinceTokens(ctx, district)
 		if err != nil {
@@ -183,19 +205,20 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 
 	var allowed []grant
 	for _, token := range all {
-		// The administrator of the district that keeps a province's token must not be able to cut the province off.
+		// Hide a province-wide token from the administrator of the district that stores it, who could otherwise revoke
+		// it for the whole province.
 		if token.isOfProvince() && !c.isOperator() {
 			continue
 		}
 
 		needed := op
-		// A service's token belongs to no officer, so listing or revoking it takes the right to issue such tokens.
+		// A service's token belongs to no officer, so listing or revoking it requires the right to issue such tokens.
 		if token.Service != nil {
 			needed = auth.OpTokenService
 		}
 
 		err := client.Can(ctx, needed, token.Officer)
-		// Most officers may act only on their own tokens, so a denial filters the list and does not fail the call.
+		// Most officers may act only on their own tokens, so skip a denied token instead of failing.
 		if errors.Is(err, errs.ErrDenied) {
 			continue
 		}
@@ -207,8 +230,8 @@ func (c *Client) tokens(ctx context.Context, op auth.Operation, district string)
 	return allowed, nil
 }
 
-// RevokeToken ends a token at once on every node. A token that the caller may not revoke is
-// ErrNotFound.
+// RevokeToken revokes the API token with the given ID. When it returns, no server accepts the token any longer. It
+// returns ErrNotFound if the token does not exist or the caller may not revoke that token.
 func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 	tokens, err := c.tokens(ctx, auth.OpTokenRevoke, district)
 	if err != nil {
@@ -222,12 +245,13 @@ func (c *Client) RevokeToken(ctx context.Context, district, id string) error {
 	return kv.Token.Delete(ctx, c.access.items, tokens[i].district, tokens[i].name)
 }
 
-// NounToken is the Noun of the error for an unknown token.
+// NounToken is the Noun of the [errs.Error] that [Client.RevokeToken] returns for an unknown token.
 const NounToken errs.Noun = "token"
 
-// Invite returns a link, at the address server, with which an officer can set a password once,
-// within seven days, or three if they have one already. It cancels their earlier invitations; their
-// old password stays valid until they use the link.
+// Invite creates a single-use link with which an officer can set or reset a password. The server parameter is the base
+// URL for the link. The link is valid for seven days, or for three days if the officer already has a password.
+//
+// Earlier invitations for the officer are cancelled. An existing password stays valid until the link is used.
 func (c *Client) Invite(ctx context.Context, district, officer, server string) (authview.Invitation, error) {
 	district = cmp.Or(district, c.who.District)
 	if err := c.engine.InDistrict(district).Can(ctx, auth.OpPasswordReset, officer); err != nil {
@@ -244,7 +268,7 @@ func (c *Client) Invite(ctx context.Context, district, officer, server string) (
 		return authview.Invitation{}, err
 	}
 
-	// The earlier invitations end only once the new one is stored, so a failure to issue it leaves them valid.
+	// Delete the earlier invitations only after storing the new one, so that they stay valid if issuing fails.
 	isEarlier := func(other *grant) bool { return other.Officer == officer && other.name != invitation.name }
 	if err := c.access.deleteGrants(ctx, kv.Invitation, district, isEarlier); err != nil {
 		return authview.Invitation{}, err

@@ -14,18 +14,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A browser in which an officer has proven their password keeps a mark: a random number and its
-// HMAC under the password's salt. The mark signs nobody in. It only has the browser's failures
-// counted apart from everybody else's, until the password changes.
+// This file implements device cookies, which stop an attacker's failed guesses from locking an officer out. When an
+// officer proves their password in a browser, the browser stores a "mark": a random text and its HMAC, keyed with the
+// password's salt. A mark does not sign anybody in. It only gives that browser its own limit on failed attempts, until
+// the password changes.
 
-// maxMarks is how many officers a shared browser remembers.
+// maxMarks is the number of officers that one shared browser's device cookie can remember.
 const maxMarks = 8
 
-// RememberDevice returns what a browser should keep as Credentials.Device after an officer has set
-// or proven their password in it. device is what it has kept so far, or "".
+// RememberDevice returns the new value of a browser's device cookie, which records that the officer knows the password.
+// Call it after the officer has signed in with a password or has set one. The device parameter is the cookie's current
+// value, or "" if there is none.
+//
+// Pass the cookie as [Credentials.Device] at later sign-ins. The browser then has its own limit on failed attempts, so
+// other people's guesses cannot lock the officer out.
 func (a *Access) RememberDevice(ctx context.Context, who view.Identity, device string) (string, error) {
 	stored, err := a.loadCredentials(ctx, who)
-	if errors.Is(err, errs.ErrUnauthenticated) { // they have no password to guess
+	if errors.Is(err, errs.ErrUnauthenticated) { // the officer has no password that anybody could guess
 		return device, nil
 	}
 	if err != nil {
@@ -35,25 +40,31 @@ func (a *Access) RememberDevice(ctx context.Context, who view.Identity, device s
 		return device, nil
 	}
 
-	// The new mark comes first, so that the oldest is dropped if there are too many.
+	// The cookie is a list of marks, one for each officer who has entered a password in this browser. Put the new mark
+	// first, so that the oldest is dropped if there are too many.
 	marks := append([]string{stored.mark(rand.Text())}, marksOf(device)...)
 	return strings.Join(marks[:min(len(marks), maxMarks)], "."), nil
 }
 
-// marksOf splits what a browser keeps into at most maxMarks marks.
+// marksOf splits a browser's device cookie into marks, and returns at most maxMarks of them. Each mark records that one
+// officer has entered the correct password in that browser.
 func marksOf(device string) []string {
 	marks := strings.FieldsFunc(device, func(r rune) bool { return r == '.' })
 	return marks[:min(len(marks), maxMarks)]
 }
 
-// mark returns a random text followed by its HMAC under the officer's salt.
+// mark returns a value for a browser's device cookie, which shows that the officer has entered the correct password in
+// that browser. The value consists of the given random text, a "~" and an HMAC of that text. The HMAC key is the
+// password's salt, so changing the password invalidates the value.
 func (stored *credentials) mark(random string) string {
 	mac := hmac.New(sha256.New, stored.Salt)
 	mac.Write([]byte(random))
 	return random + "~" + base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:16])
 }
 
-// markIn returns the officer's mark among those of a browser, or "".
+// markIn searches a browser's device cookie for a mark that was issued for these credentials. Such a mark shows that
+// the officer has entered the current password in that browser before; see [Access.RememberDevice]. It returns the
+// mark, or "" if there is none.
 func (stored *credentials) markIn(device string) string {
 	marks := marksOf(device)
 	i := slices.IndexFunc(marks, func(mark string) bool {
@@ -61,7 +72,8 @@ func (stored *credentials) markIn(device string) string {
 		return hmac.Equal([]byte(mark), []byte(stored.mark(random)))
 	})
 
-	// The dummy credentials of an unknown login have no salt, so anybody could compute their marks.
+	// Accept no mark for the dummy credentials of an unknown login. They have no salt, so anybody could forge their
+	// marks.
 	if i < 0 || stored.Salt == nil {
 		return ""
 	}

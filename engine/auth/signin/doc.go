@@ -1,8 +1,9 @@
-// Package signin signs officers in: by password and second factor, by session, or by token.
+// Package signin authenticates the callers of a server, by password and second factor, by session cookie, or by API
+// token. Front ends, such as the HTTP API and the web pages, call it before they use the engine.
 //
-// It turns a credential into a [view.Identity], with which a front end makes its [engine.Client]. What that
-// officer may do is the engine's decision, by the table [auth.Rights]. A right lasts as long as the post, because
-// each request looks the officer up in the register.
+// It turns a credential into a [view.Identity], from which the front end makes an [engine.Client]. The engine then
+// decides what the caller may do, using the table [auth.Rights]. An officer's rights come from their post (job), and
+// end with that post, because each request looks the officer up in the district's configuration log.
 //
 //	a, err := New(eng, Config{})
 //	token, err := a.Operator(i18n.EN).NewToken(ctx, "borough", "alice", 90*24*time.Hour)
@@ -11,81 +12,89 @@
 //
 // The API of this package may change in any release.
 //
+// The sections below use these terms. An invitation is a single-use link for setting a password. A service is an
+// external program with its own token, such as a portal. A district file describes a district's units and staff. A
+// delegate is an officer who is an auditor or administrator of another district.
+//
 // # Guarantees
 //
-//   - The database holds no secret that signs anyone in. It stores hashes of tokens,
-//     sessions and invitations, and argon2id keys of passwords. The secrets of second
-//     factors are the exception, because codes are computed from them. A SQLite database and
-//     its backups are created so that only their owner can read them.
-//   - Revocation, sign-out, a new password and the end of a post take effect with the next
-//     request, on every node. Someone who returns to a post needs a new password and new
-//     tokens. A session started with a password alone, or a token made in it, is refused while its
-//     officer has a post that requires a second factor. A token lasts a year at most.
-//   - A restore revives no session or invitation, and no token works until the database is approved: see package
-//     backup. It does revive the passwords and posts of the backup's time, and the approval revives its tokens.
-//   - Access by token ends with the token: a token cannot create another token or an
-//     invitation. A page left open does not keep a session alive. A webhook outlives the token that added it, but not
-//     its author's post as an administrator.
-//   - A service's token gives no right to audit or administer, no confidential case, and nothing in another district.
-//     One that an administrator issued never acts for a head, never makes a move that needs a second person, and ends
-//     with that administrator's post. The register says who issued it and for what, each of its entries names it, and
-//     an audit counts those under officers' names.
-//   - An applicant's session on the public pages signs no officer in. Signing out, or signing in again, ends it on
-//     every node.
-//   - A set-up link creates one district, and only in a store that has none: see [Access.SetUp].
-//   - An invitation does not reveal the second factor. Each browser that opens the link is
-//     offered a random secret of its own.
-//   - Logins cannot be discovered by guessing. Unknown logins, wrong passwords and wrong codes
-//     get the same response after the same time, and are rate-limited alike. Each failure is logged
-//     with its address and officer.
-//   - Other people's failures cannot lock an officer out of a browser in which that officer has
-//     signed in before. After three wrong codes with the right password, each further one doubles a
-//     delay, from 30 seconds up to a day. Common passwords are refused.
-//   - An administrator cannot give out a login that is in use in a district that they do not administer.
-//   - A district file cannot remove its own author as administrator, so one administrator can always sign
-//     in.
-//   - An officer's id means nothing in another district, so the officer cannot move a case there. The exception is a
-//     case that the officer's desk has received for that district, while both districts name the same province.
-//     Only an administrator of both districts can make one continue the other.
-//   - An administrator gains no right in another district through their own file. A district delegates by binding the
-//     role of auditor or administrator to a unit of another district. Only its administrators can change who has the
-//     role there, by members, successors or a merger; change or erase their logins; or invite them to set a password.
-//     A planned file is checked for this again on its date.
+//   - The database stores only hashes of tokens, sessions and invitations, and argon2id keys of passwords, so reading
+//     it does not let anybody sign in. The secrets of second factors are stored unhashed, because codes are computed
+//     from them. A SQLite database and its backups are created readable only by their owner.
+//   - Revoking a token, signing out, setting a new password and ending a post all take effect with the next request, on
+//     every node. An officer who leaves and later returns needs a new password and new tokens. A token lasts at most a
+//     year.
+//   - A session that was started with only a password is rejected while its officer has a post that requires a second
+//     factor. So is a token that was created in such a session.
+//   - Restoring a backup revives no session or invitation. It does revive the passwords and posts that the backup
+//     contains. The backup's tokens work again only once the restored database is approved; see package backup.
+//   - A token cannot be used to create another token or an invitation, so access ends when the token does. A webhook
+//     outlives the token that added it, but stops when its author is no longer an administrator.
+//   - A page that is left open does not keep a session alive.
+//   - A service's token gives no right to audit or administer, and no access to confidential cases or to districts that
+//     the token does not cover. The configuration log records who issued the token and for what. Each journal entry
+//     that the service causes names the service, and an audit counts the entries that it made in officers' names.
+//   - A service's token that an administrator issued can never act for the head of a unit, or make a transition that
+//     needs a second person. It stops working when that administrator loses the post.
+//   - An applicant's session on the public pages cannot be used to sign in as an officer. Signing out, or signing in
+//     again, ends the session on every node.
+//   - A set-up link creates one district, and only in a store that has no districts; see [Access.SetUp].
+//   - An invitation does not reveal the second factor. Each browser that opens the link is offered its own random
+//     secret.
+//   - Logins cannot be discovered by guessing. Unknown logins, wrong passwords and wrong codes get the same response
+//     after the same time, and have the same rate limits. Each failure is logged with its network address and officer.
+//   - Other people's failed attempts cannot lock an officer out of a browser in which that officer has signed in
+//     before.
+//   - After three wrong codes with the right password, each further wrong code doubles a delay, from 30 seconds up to a
+//     day. Common passwords are rejected.
+//   - An administrator cannot assign a login that is in use in a district that they do not administer.
+//   - A district file cannot remove its own author as administrator, so at least one administrator can always sign in.
+//   - An officer's ID has no meaning in another district, so the officer cannot act on a case there. The exception is a
+//     case that the officer's front desk received on behalf of that district, while both districts are in the same
+//     province.
+//   - Only an administrator of both districts can merge one district into another.
+//   - An administrator cannot gain rights in another district by editing their own district's file. A district appoints
+//     delegates by binding the role of auditor or administrator to a unit of another district. Only the appointing
+//     district's administrators can then change who has the role, whether through the unit's members, successors or a
+//     merger. Only they can change or erase the delegates' logins, or send the delegates invitations. A district file
+//     that is scheduled for a later date is checked again on that date.
 //
-// Tests, in package engine and over HTTP, try each operation in each role, on the officer's own data,
-// a colleague's and another district's, and with missing, expired and revoked tokens.
+// Tests, in package engine and over HTTP, try each operation in each role. They use the officer's own data, a
+// colleague's data and another district's data, as well as missing, expired and revoked tokens.
 //
 // # Not covered
 //
-//   - Anyone who can open the database is trusted. The command line checks no rights, except
-//     that it does not record an officer as the author of a change of delegates that they
-//     could not have made.
-//   - A signed-in administrator can take over a login with an invitation. The officer is
-//     then signed out and loses their password and tokens. The register names both
-//     people, and the page for changing a password shows whose invitation set it.
-//   - Whoever has an unused invitation can redeem it. Someone who opens it in the officer's
-//     own browser, up to 15 minutes before the officer does, sees the same second factor.
-//   - An administrator can give anyone a post, themselves included. The register records who did, and everyone in the
-//     district can read it. If the engine sends notifications, a head is told of a role that an administrator takes,
-//     and an officer is told of their substitute. A role that is given to an accomplice causes no notification.
-//   - A new delegate keeps the password and tokens that they had, which the administrator of their own district may
-//     have obtained by invitation. Invite them again, which ends both.
-//   - The administrator of a district that has delegates can revoke their tokens and cancel a planned change of them.
-//     A file loaded at the same moment as such a change can undo it; the register records both. So keep delegates in
-//     a district of their own, as the samples do.
-//   - A district that delegates to a unit without making anyone an administrator of both
-//     districts leaves that unit's delegates to the command line.
+//   - Anybody who can open the database is trusted, so the command line checks no rights. It only refuses to record an
+//     officer as the author of a change of delegates that the officer could not have made.
+//   - A signed-in administrator can take over an officer's login by redeeming an invitation. The officer is then signed
+//     out, and loses their password and tokens. The configuration log names both people, and the page for changing a
+//     password shows whose invitation set the password.
+//   - Whoever has an unused invitation can redeem it. Somebody who opens the link in the officer's own browser, up to
+//     15 minutes before the officer does, sees the same second factor.
+//   - An administrator can give anybody a post, including themselves. The configuration log records who did so, and
+//     everybody in the district can read that log. If the engine sends notifications, a head is notified when an
+//     administrator takes a role, and an officer is notified of their substitute. Giving a role to an accomplice causes
+//     no notification.
+//   - A new delegate keeps their existing password and tokens, which the administrator of the delegate's own district
+//     may have obtained through an invitation. Send the delegate a new invitation: redeeming it ends the old password
+//     and tokens.
+//   - The administrator of a delegate's own district can revoke the delegate's tokens, and can cancel a scheduled
+//     change of delegates. A district file that is loaded at the same moment as a change of delegates can undo that
+//     change; the configuration log records both. Keep delegates in a district of their own, as the samples do.
+//   - If a district delegates to a unit but nobody administers both districts, those delegates can be managed only from
+//     the command line.
 //   - A token can load a district file, without a second factor.
-//   - Passwords do not follow a merger, because an old district's administrator could have set one for any id.
-//     Officers need an invitation to the district that continues theirs. Their sessions and tokens stay valid until
-//     they use it.
+//   - Passwords do not carry over when districts merge, because the old district's administrator could have set a
+//     password for any officer ID. Officers need an invitation to the merged district. Their sessions and tokens stay
+//     valid until they redeem that invitation.
 //   - Each node counts failed attempts separately, in memory.
 //   - Two nodes that get the same password and code at the same moment may both accept the code.
-//   - Someone who keeps guessing can keep an officer out of a new browser. An invitation lets them in.
-//   - A stolen session is valid until it ends, in any browser.
-//   - A token has all the rights of its officer, also most that they gain later. A file that keeps a serving
-//     officer's id, also in a merger, declares that this is the same person.
-//   - A service is trusted when it says for whom it acts. Whoever has its token, and so the administrator who issued
-//     it, can read and move what those people can; the journal and the log then name the service. It can be the first
-//     of the two people that a move needs, and with ForHeads both.
+//   - Somebody who keeps guessing can stop an officer from signing in on a new browser. An invitation lets the officer
+//     in.
+//   - A stolen session works in any browser until the session ends.
+//   - A token has all the rights of its officer, including most rights that the officer gains later. If a district file
+//     keeps the ID of a serving officer, even in a merger, that ID is assumed to be the same person.
+//   - A service is trusted when it says for whom it acts. Whoever has its token, including the administrator who issued
+//     it, can read and act on cases as those people can. The journal and the log then name the service. If a transition
+//     needs two people, the service can act as the first or, with ForHeads, as both.
 package signin

@@ -23,29 +23,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// grant is the stored form of a token, a session or an invitation.
+// grant is the stored form of an expiring credential: an API token, a browser session or an invitation (a link for
+// setting a password). The type is also reused for other expiring records, such as a session's last activity.
 type grant struct {
 	Officer string        `json:"officer"`
 	Created time.Time     `json:"made"`
 	Expires time.Time     `json:"until"`
-	By      view.Identity `json:"by,omitzero"` // who issued a token or an invitation; zero for the command line
-	// PasswordOnly marks a session that started without a second factor, or a token whose officer
-	// made it when their post required none.
+	By      view.Identity `json:"by,omitzero"` // who issued the token or invitation; zero for the command line
+	// PasswordOnly is true for a session that was started with a password alone. It is also true for a token that an
+	// officer created while their post required no second factor. Such a session or token is rejected while the
+	// officer's post requires a second factor.
 	PasswordOnly bool `json:"password_only,omitempty"`
-	// Epoch is the district's epoch when the grant was issued. Only a token is valid in a later one.
+	// Epoch identifies the generation of the database in which the credential was issued. Each restore begins a new
+	// epoch, which invalidates sessions and invitations, but not API tokens.
 	Epoch string `json:"epoch,omitempty"`
-	// Service is set, in place of Officer, for the token of a service.
+	// Service is set instead of Officer if the token belongs to an external program, such as a portal.
 	Service *view.Service `json:"service,omitempty"`
 
-	// district and name are the key of the stored item. The name of a token, a session or an
-	// invitation is the hash of its secret.
+	// district and name form the storage key. For a token, session or invitation, name is the hash of the secret.
 	district, name string
 }
 
-// id returns the start of the grant's name, by which lists and the register refer to it.
+// id returns the short public ID that identifies the token or invitation in lists and in the configuration log. The ID
+// is a prefix of the secret's hash.
 func (g *grant) id() string { return g.name[:idLength] }
 
-// identity returns as whom a grant lets somebody in.
+// identity returns the officer or the service (an external program) that the credential authenticates.
 func (g *grant) identity() view.Identity {
 	who := view.Identity{District: g.district, Officer: g.Officer}
 	if g.Service == nil {
@@ -53,18 +56,24 @@ func (g *grant) identity() view.Identity {
 	}
 
 	who.Service = new(*g.Service)
-	// A service that names no place at all would act for applicants everywhere.
+	// Restrict the service to the token's district, unless the token is for a whole province. A service with neither
+	// restriction could act for applicants everywhere.
 	if !g.isOfProvince() {
 		who.Service.District = g.district
 	}
 	return who
 }
 
-// isOfProvince reports whether a grant is the token of a service that covers a province. Its district only keeps it.
+// isOfProvince reports whether g is a service's API token that is valid throughout a province. For such a token,
+// g.district only says where the token is stored.
 func (g *grant) isOfProvince() bool { return g.Service != nil && g.Service.Province != "" }
 
-// hasHolder reports whether the officer of a grant has served since it was issued or, for a service,
-// whether its district still stands alone. The token of a province outlasts a merger of the district that keeps it.
+// hasHolder reports whether the owner of a credential is still entitled to use it. The roster must be the staff list of
+// g.district.
+//
+// An officer must have been on the staff without a break since the credential was issued. The token of a service (an
+// external program) stops working if its district is merged into another. A token for a whole province survives such a
+// merger.
 func (g *grant) hasHolder(roster Roster) bool {
 	if g.Service != nil {
 		return roster.Organisation != nil && (roster.Organisation.ContinuedBy() == "" || g.isOfProvince())
@@ -72,8 +81,9 @@ func (g *grant) hasHolder(roster Roster) bool {
 	return roster.HasServedSince(g.Officer, g.Created)
 }
 
-// listGrants returns the grants of a table in the lineage of a district, including expired ones. A grant stays under
-// the district that issued it after a merger, so the merged districts are read too.
+// listGrants returns all of a district's credentials of one kind, including expired credentials. The table parameter
+// selects the kind, such as kv.Token. Districts that were merged with this district are included, because a credential
+// stays stored under the district that issued it.
 func (a *Access) listGrants(ctx context.Context, table kv.Table, district string) ([]grant, error) {
 	lineage, err := a.lineageDistricts(ctx, district)
 	if err != nil {
@@ -96,17 +106,23 @@ func (a *Access) listGrants(ctx context.Context, table kv.Table, district string
 	return all, nil
 }
 
-// issue stores g under the hash of a new secret, and returns the secret and the grant as it was stored. A grant for a
-// district that was continued goes to the continuing one. issue also deletes the lineage's expired grants in that
-// table. The register records a token or an invitation first.
+// issue creates an API token, a session or an invitation, as selected by table. It generates a random secret, stores g
+// under the secret's hash, and returns the secret and the stored value. If g.district has been merged into another
+// district, the credential is issued in that other district.
+//
+// Tokens and invitations are also recorded in the district's configuration log. As a side effect, issue deletes the
+// district's expired credentials of the same kind.
 func (a *Access) issue(ctx context.Context, table kv.Table, g grant, lifetime time.Duration) (string, grant, error) {
 	var random [32]byte
 	rand.Read(random[:]) // never fails
 	return a.issueWith(ctx, table, g, lifetime, random)
 }
 
-// issueWith is issue for a caller that chooses the random part of the secret. The first set-up derives that part from
-// its link, instead of drawing it.
+// issueWith creates a credential as [Access.issue] does, but the caller supplies the random bytes of the secret.
+// [Access.SetUp] needs this so that a retried request can compute the same secret again.
+//
+// If issued.district has been merged into another district, the credential is issued in that successor, which
+// lineageDistricts lists first.
 func (a *Access) issueWith(
 	ctx context.Context, table kv.Table, issued grant, lifetime time.Duration, random [32]byte,
 ) (secret string, _ grant, err error) {
@@ -125,9 +141,9 @@ func (a *Access) issueWith(
 	if err != nil {
 		return "", grant{}, err
 	}
-	// A service holds no post. For an officer, "since now" asks only whether they have a post at present.
+	// An officer must be on the staff now. A service is not on the staff, so skip the check for it.
 	if issued.Service == nil && !roster.HasServedSince(issued.Officer, now) {
-		// An unknown district has the zero roster, and so no title.
+		// An unknown district has an empty roster, so fall back to its ID.
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", grant{}, &errs.Error{
 			Kind:    errs.ErrNotFound,
@@ -140,9 +156,9 @@ func (a *Access) issueWith(
 	issued.name = hash(secret)
 	issued.Epoch = roster.Epoch
 
-	// A token or an invitation can be handed to somebody else, so the register shows who issued it. The record comes
-	// first, so that none works that the register does not show. A session starts with every sign-in, and recording it
-	// would add each sign-in to the register for good.
+	// A token or an invitation can be handed to somebody else, so record who issued it in the configuration log. Do
+	// that first, so that no unrecorded credential ever works. Sessions are not recorded, because every sign-in would
+	// then stay in the log for ever.
 	if table != kv.Session {
 		if err := a.recordGrant(ctx, table, &issued, now.Add(lifetime)); err != nil {
 			return "", grant{}, err
@@ -153,8 +169,8 @@ func (a *Access) issueWith(
 		return "", grant{}, err
 	}
 
-	// Expired grants stay stored, so each issue clears out those of its table. If that fails, the error is returned
-	// although the new grant is stored.
+	// Take the opportunity to delete expired credentials. If that fails, the error is returned although the new
+	// credential has been stored.
 	isExpired := func(old *grant) bool { return !issued.Created.Before(old.Expires) }
 	if err := a.deleteGrants(ctx, table, district, isExpired); err != nil {
 		return "", grant{}, err
@@ -162,8 +178,9 @@ func (a *Access) issueWith(
 	return secret, issued, nil
 }
 
-// recordGrant records a token or an invitation in the register of its district. An invitation for an officer who has
-// a password is recorded as a reset.
+// recordGrant records in the district's configuration log that an API token or an invitation (a link for setting a
+// password) was issued. The until parameter is its expiry time. An invitation for an officer who already has a password
+// is recorded as a password reset.
 func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, until time.Time) error {
 	credential := core.Credential{
 		IsInvitation: table == kv.Invitation,
@@ -184,7 +201,8 @@ func (a *Access) recordGrant(ctx context.Context, table kv.Table, g *grant, unti
 	return a.host.RecordCredential(ctx, credential)
 }
 
-// saveGrant stores g, valid for life from now.
+// saveGrant sets g.Created to the current time and g.Expires to the end of the given lifetime, stores g in table, and
+// returns the stored value.
 func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, lifetime time.Duration) (grant, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
@@ -199,7 +217,8 @@ func (a *Access) saveGrant(ctx context.Context, table kv.Table, g grant, lifetim
 	return g, nil
 }
 
-// deleteGrants deletes the matching grants of a table in the lineage of a district.
+// deleteGrants deletes the stored credentials in table for which match returns true. It covers the given district and
+// the districts that were merged with it.
 func (a *Access) deleteGrants(ctx context.Context, table kv.Table, district string, match func(*grant) bool) error {
 	all, err := a.listGrants(ctx, table, district)
 	if err != nil {
@@ -221,8 +240,11 @@ func (a *Access) deleteGrants(ctx context.Context, table kv.Table, district stri
 	return nil
 }
 
-// secretOf returns the district, a dot and 256 random bits. An invitation is typed from paper and lasts three
-// days, so it has 100 bits, in five groups of letters and digits that do not look alike.
+// secretOf formats the secret of a new credential as the district ID, a dot and the encoded random bytes. The secret of
+// an API token or a session has all 256 bits.
+//
+// An invitation (a link for setting a password) may be typed from paper, and lasts only days. Its secret therefore has
+// only 100 bits, and avoids characters that look alike, as in "borough.7kqm-x3fa-9hwc-2ntd-p5ze".
 func secretOf(table kv.Table, district string, random [32]byte) string {
 	if table != kv.Invitation {
 		return district + "." + base64.RawURLEncoding.EncodeToString(random[:])
@@ -233,21 +255,27 @@ func secretOf(table kv.Table, district string, random [32]byte) string {
 	return district + "." + strings.Join(groups, "-")
 }
 
-// secretPattern matches the results of secretOf.
+// secretPattern matches the secrets that secretOf returns.
 var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.([A-Za-z0-9_-]{43}|[a-z2-9-]{24})$`)
 
-// authenticate returns the grant of a secret. It returns ErrUnauthenticated if the secret is malformed, if the grant is
-// missing or expired, if it is no token and its Epoch is not the roster's, or if it has lost its holder: see hasHolder.
-// So a grant does not revive when the id of an officer who has left is given to someone else.
+// authenticate returns the stored credential that matches secret. The table parameter selects API tokens, sessions or
+// invitations. It returns ErrUnauthenticated if:
+//
+//   - the secret is malformed, unknown or expired;
+//   - the credential's owner has left since it was issued, even if the same officer ID is now in use again (see
+//     hasHolder);
+//   - the credential is a session or an invitation, and the database has been restored since it was issued.
+//
+// For a token, the caller must also call checkToken.
 func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string) (grant, error) {
-	// Anybody can send a secret, and its first part is used as the name of a district, so its form is checked before
-	// the store is asked.
+	// Validate the format before querying the store, because the secret is untrusted input and its first part is used
+	// as a district ID.
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
 	}
 	district, _, _ := strings.Cut(secret, ".")
 
-	// Fail at once if the district's machine is down, instead of waiting for the store's timeouts.
+	// Fail at once if the district's database server is down, instead of waiting for a timeout.
 	if err := a.host.Node.Health.CheckAnswering(district); err != nil {
 		return grant{}, errmap.Wrap(err)
 	}
@@ -261,9 +289,9 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 		return grant{}, err
 	}
 
-	// A restore may bring back grants that had been ended, so it changes the roster's epoch, which ends sessions and
-	// invitations. A token is kept, so that its program works again once the database is approved; checkToken tests its
-	// epoch.
+	// A restore may bring back credentials that had been revoked. So each restore starts a new epoch (generation) of
+	// the database, and sessions and invitations from other epochs are invalid. Tokens are exempt, so that programs
+	// work again once the restore is approved; checkToken checks their epoch.
 	isEndedByEpoch := g.Epoch != roster.Epoch && table != kv.Token
 	if !g.hasHolder(roster) || isEndedByEpoch {
 		return grant{}, errUnauthenticated()
@@ -271,7 +299,8 @@ func (a *Access) authenticate(ctx context.Context, table kv.Table, secret string
 	return g, nil
 }
 
-// loadGrant returns a grant by name, or ErrUnauthenticated if it is missing or expired.
+// loadGrant reads the credential that is stored under the given district and name. It returns ErrUnauthenticated if the
+// credential does not exist or has expired.
 func (a *Access) loadGrant(ctx context.Context, table kv.Table, district, name string) (grant, error) {
 	g, err := load[grant](ctx, a, table, district, name)
 	if err != nil {
@@ -290,7 +319,8 @@ func (a *Access) loadGrant(ctx context.Context, table kv.Table, district, name s
 	return g, nil
 }
 
-// load returns the value of an item, or ErrUnauthenticated if it is missing.
+// load reads and decodes one stored sign-in record, such as a session or a password hash. It returns ErrUnauthenticated
+// if the record does not exist.
 func load[T any](ctx context.Context, a *Access, table kv.Table, district, name string) (T, error) {
 	var zero T
 	stored, err := table.Bytes(ctx, a.items, district, name)
@@ -301,7 +331,7 @@ func load[T any](ctx context.Context, a *Access, table kv.Table, district, name 
 		return zero, errUnauthenticated()
 	}
 
-	item := table.Item("", stored) // without the name, which an error must not reveal
+	item := table.Item("", stored) // omit the name, so that a decoding error does not reveal it
 	item.District = district
 	value, err := kv.Decode[T](item)
 	return value, explainUnreadable(err)
@@ -312,8 +342,8 @@ func hash(secret string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// explainUnreadable turns the error for an item that cannot be decoded into an error of the engine.
-// It returns any other error as it is.
+// explainUnreadable converts an error from decoding a stored sign-in record into an errs.ErrCorrupt with a message for
+// users. Any other error, or nil, is returned unchanged.
 func explainUnreadable(err error) error {
 	corrupt, ok := err.(*store.CorruptError) //nolint:errorlint // the engine has already wrapped those of the store
 	if !ok {
@@ -326,8 +356,11 @@ func explainUnreadable(err error) error {
 	}
 }
 
-// AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. It postpones the idle timeout
-// once more than an eighth of that has passed.
+// AuthenticateSession checks the secret from a session cookie, and returns the signed-in officer. It returns
+// ErrUnauthenticated if the session is unknown or has ended.
+//
+// The call counts as activity, and so postpones the session's idle timeout. To save writes, activity is recorded only
+// if the previous record is older than an eighth of [Config.Idle].
 func (a *Access) AuthenticateSession(ctx context.Context, secret string) (view.Identity, error) {
 	who, activity, err := a.loadSession(ctx, secret)
 	if err != nil {
@@ -338,7 +371,6 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (view.I
 		return view.Identity{}, err
 	}
 
-	// Recent activity is not recorded again, which avoids a write on every request.
 	if now.Sub(activity.Created) > a.config.Idle/8 {
 		if err := a.recordActivity(ctx, activity); err != nil {
 			return view.Identity{}, err
@@ -347,37 +379,39 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (view.I
 	return who, nil
 }
 
-// recordActivity postpones the idle timeout of a session. Its activity is an item of its own, so that a write racing
-// with a sign-out cannot revive the session.
+// recordActivity restarts a session's idle timeout. The last activity is stored separately from the session, so that a
+// write that races with a sign-out cannot bring the session back.
 func (a *Access) recordActivity(ctx context.Context, activity grant) error {
 	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
 	defer cancel()
 
 	_, err := a.saveGrant(ctx, kv.Seen, activity, a.config.Idle)
 	if errors.Is(err, errs.ErrUnavailable) {
-		return nil // pages can be read while nothing can be written; the next request tries again
+		return nil // let the officer keep reading pages while writes fail; the next request tries again
 	}
 	return err
 }
 
-// activityTimeout is how long a request waits for the record of its session's activity.
+// activityTimeout limits how long a request waits while its session's last activity is written to the store.
 const activityTimeout = time.Second
 
-// PeekSession is AuthenticateSession for requests that a page sends by itself. It does not
-// postpone the idle timeout.
+// PeekSession is like [Access.AuthenticateSession], but does not postpone the idle timeout. Use it for requests that a
+// page sends automatically, such as periodic refreshes, so that an unattended page does not keep the session alive.
 func (a *Access) PeekSession(ctx context.Context, secret string) (view.Identity, error) {
 	who, _, err := a.loadSession(ctx, secret)
 	return who, err
 }
 
-// loadSession returns the officer of a live session, and its last activity.
+// loadSession checks the secret from a session cookie. It returns the signed-in officer and the record of the session's
+// last activity, without updating that record. It returns ErrUnauthenticated if the session is invalid or has been idle
+// for too long.
 func (a *Access) loadSession(ctx context.Context, secret string) (who view.Identity, activity grant, err error) {
 	session, err := a.authenticate(ctx, kv.Session, secret)
 	if err != nil {
 		return view.Identity{}, grant{}, err
 	}
 
-	// The activity is stored under the session's name, and expires with the idle timeout.
+	// The activity record has the same name as the session, and expires at the idle timeout.
 	activity, err = a.loadGrant(ctx, kv.Seen, session.district, session.name)
 	if err != nil {
 		return view.Identity{}, grant{}, err
@@ -390,8 +424,8 @@ func (a *Access) loadSession(ctx context.Context, secret string) (who view.Ident
 	return who, activity, nil
 }
 
-// checkFactor returns ErrUnauthenticated for a grant that a password alone has earned, if its
-// officer now has a post that requires a second factor.
+// checkFactor returns ErrUnauthenticated if the session or API token g was obtained with only a password, but its
+// officer now needs two-factor authentication. This happens, for example, when the officer becomes the head of a unit.
 func (a *Access) checkFactor(ctx context.Context, g *grant) error {
 	if !g.PasswordOnly {
 		return nil
@@ -407,15 +441,16 @@ func (a *Access) checkFactor(ctx context.Context, g *grant) error {
 	return nil
 }
 
-// StartSession starts a session without checking credentials, and returns the secret for its
-// cookie. It is for officers whom an identity provider has authenticated, and for the demo.
+// StartSession signs an officer in without checking any credentials, and returns the secret to put in the session
+// cookie. Use it when an external identity provider has already authenticated the officer, or in the demo.
 func (a *Access) StartSession(
 	ctx context.Context, district, officer string,
 ) (secret string, who view.Identity, err error) {
 	return a.startSession(ctx, grant{district: district, Officer: officer})
 }
 
-// startSession stores a session and its first activity, and returns the secret for its cookie.
+// startSession stores a new session and starts its idle timeout. It returns the secret to put in the session cookie,
+// and the signed-in officer's identity.
 func (a *Access) startSession(ctx context.Context, session grant) (secret string, who view.Identity, err error) {
 	secret, issued, err := a.issue(ctx, kv.Session, session, a.config.Session)
 	if err != nil {
@@ -425,7 +460,8 @@ func (a *Access) startSession(ctx context.Context, session grant) (secret string
 		return "", view.Identity{}, err
 	}
 
-	// issue has deleted the expired sessions, but not the expired activity and used codes.
+	// The call to issue has deleted the expired sessions. Also delete the expired records in kv.Seen, which holds the
+	// sessions' last activity and the second-factor codes that were already used.
 	isExpired := func(old *grant) bool { return issued.Created.After(old.Expires) }
 	if err := a.deleteGrants(ctx, kv.Seen, session.district, isExpired); err != nil {
 		return "", view.Identity{}, err
@@ -433,7 +469,8 @@ func (a *Access) startSession(ctx context.Context, session grant) (secret string
 	return secret, view.Identity{District: issued.district, Officer: issued.Officer, Channel: auth.SignedIn}, nil
 }
 
-// SignOut ends a session. It is not an error if the session has already ended.
+// SignOut ends the officer's session that has the given cookie secret. It is not an error if the session has already
+// ended.
 func (a *Access) SignOut(ctx context.Context, secret string) error {
 	session, err := a.authenticate(ctx, kv.Session, secret)
 	if errors.Is(err, errs.ErrUnauthenticated) {
@@ -445,8 +482,12 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 	return a.deleteGrants(ctx, kv.Session, session.district, func(g *grant) bool { return g.name == session.name })
 }
 
-// AuthenticateToken returns the officer or the service of a bearer token, or ErrUnauthenticated or
-// [ErrUnapproved]. For a service, the caller adds whom it acts for; the engine checks whether it may.
+// AuthenticateToken checks a bearer token, and returns the officer or the service (an external program) that owns it.
+// It returns ErrUnauthenticated if the token is invalid. It returns [ErrUnapproved] if the database was restored or
+// relocated, and an administrator has not approved it yet.
+//
+// A service may act on behalf of a person. The caller must then add that person to the returned identity, and the
+// engine checks whether the service may act for them.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (view.Identity, error) {
 	token, err := a.authenticate(ctx, kv.Token, secret)
 	if err != nil {
@@ -461,22 +502,27 @@ func (a *Access) AuthenticateToken(ctx context.Context, secret string) (view.Ide
 	return who, nil
 }
 
-// checkToken returns ErrUnauthenticated if the issuer of a service's token has lost the right, if a token was earned by
-// a password alone and its officer now needs a second factor, if its epoch is unknown here, or if its district has
-// left. Otherwise it returns ErrUnapproved while the district awaits approval. It does not check the expiry or the
-// holder's post.
+// checkToken checks that a stored API token may still be used. The caller must separately check that the token has not
+// expired and that its owner has not left.
+//
+// It returns ErrUnauthenticated if the token is invalid, for example because its issuer is no longer an administrator
+// or its officer now needs two-factor authentication. It returns ErrUnapproved if the token is valid, but the database
+// was restored or relocated and no administrator has approved it yet.
 func (a *Access) checkToken(ctx context.Context, token *grant) error {
 	state, err := a.host.Districts.ConfigLog(ctx, token.district)
 	if err != nil {
 		return err
 	}
-	// This fails once the district has moved to another database. It also fails for an epoch that its register does not
-	// have: such a token was issued in a history that this database lacks, so the register does not show it.
+	// Reject the token if its district was relocated to another database. Also reject it if it was issued in an epoch
+	// (a generation of the database) that is unknown here, because the configuration log then has no record of the
+	// token.
 	if !state.KeepsTokens(token.Epoch) {
 		return errUnauthenticated()
 	}
 
-	// A service has no second factor. Its token depends instead on the administrator who issued it and saw its secret.
+	// An officer's token depends on whether the officer now needs a second factor. A service (an external program) has
+	// no second factor. Its token depends instead on the administrator who issued it, because that person has seen its
+	// secret.
 	if token.Service != nil {
 		err = a.checkIssuer(ctx, token)
 	} else {
@@ -486,7 +532,8 @@ func (a *Access) checkToken(ctx context.Context, token *grant) error {
 		return err
 	}
 
-	// This comes last, because it tells the program to keep its token.
+	// Check this last. The error tells the program to keep its token and retry, which would be wrong advice for an
+	// invalid token.
 	if state.AwaitsApproval() {
 		return &errs.Error{
 			Kind:    ErrUnapproved,

@@ -13,10 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// newCachedItems returns the items of an engine's store, with methods that return the errors of package errs.
+// newCachedItems wraps the engine's key-value store with a short-lived read cache, and converts the store's errors to
+// those of package errs. Only the item kinds listed in frequent are cached, such as API tokens, which are read on every
+// request. A store inside this process is not cached, because reading it is cheap.
 //
-// frequent are kinds that are read far more often than written; every writer must name them. On a database server,
-// Item then keeps a copy for 100 ms, and PutItems returns only when no engine has one of the old value.
+// A cached value expires after 100 ms. Writing a cached kind waits for that long, so that no server still has the old
+// value when the write returns. Every writer must therefore list the same kinds in frequent.
 func newCachedItems(host *core.Engine, frequent ...string) store.Items {
 	cache := &cachedItems{
 		store:    host.Store,
@@ -29,6 +31,9 @@ func newCachedItems(host *core.Engine, frequent ...string) store.Items {
 	return cache
 }
 
+// cachedItems wraps a key-value store with a short-lived read cache. Only the kinds of item in the frequent field are
+// cached, such as API tokens, which are read on every request. A cached value expires after cacheTTL. Create it with
+// newCachedItems.
 type cachedItems struct {
 	store    store.Items
 	frequent []string
@@ -40,20 +45,20 @@ type cachedItems struct {
 
 type itemKey struct{ kind, district, name string }
 
-// itemCopy is the value of an item, and the time at which reading it began.
+// itemCopy is a cached value, with the time at which the read from the store began.
 type itemCopy struct {
 	value  []byte
 	readAt time.Time
 }
 
-// maxItemCopies is the number of copies at which all are dropped.
+// maxItemCopies is the maximum number of cached values. When the cache is full, it is emptied.
 const maxItemCopies = 4096
 
 func (c *cachedItems) PutItems(ctx context.Context, district string, items []store.Item) error {
 	err := c.store.PutItems(ctx, district, items)
 
-	// Wait until every engine's copy of the old value has expired. A write that reports an
-	// error may have been stored all the same.
+	// Wait until the old value has expired from every server's cache. Wait even after an error, because the write may
+	// have succeeded anyway.
 	isCached := func(item store.Item) bool { return slices.Contains(c.frequent, item.Kind) }
 	if slices.ContainsFunc(items, isCached) {
 		time.Sleep(c.cacheTTL)
@@ -61,9 +66,11 @@ func (c *cachedItems) PutItems(ctx context.Context, district string, items []sto
 	return errmap.Wrap(err)
 }
 
-// Item returns the value of an item. For a frequent kind, it reuses a value that was read less than cacheTTL ago.
+// Item returns a value from the key-value store. For the frequently read kinds of item that c.frequent lists, the value
+// may come from the cache. A cached value is never older than c.cacheTTL.
 func (c *cachedItems) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
-	// PutItems waits for copies to expire only if it writes a frequent kind, so a copy of another could be stale.
+	// Do not cache other kinds. PutItems waits for cached values to expire only after writing a frequent kind, so a
+	// cached value of another kind could be stale.
 	if !slices.Contains(c.frequent, kind) {
 		value, err := c.store.Item(ctx, kind, district, name)
 		return value, errmap.Wrap(err)
@@ -77,8 +84,8 @@ func (c *cachedItems) Item(ctx context.Context, kind, district, name string) ([]
 		return bytes.Clone(known.value), nil
 	}
 
-	// The copy ages from before the read. Otherwise a slow read could keep an old value
-	// beyond the time that PutItems waits.
+	// Measure the cached value's age from before the read. Otherwise a slow read could keep an old value for longer
+	// than PutItems waits.
 	began := time.Now()
 	value, err := c.store.Item(ctx, kind, district, name)
 	if err != nil {
@@ -87,7 +94,7 @@ func (c *cachedItems) Item(ctx context.Context, kind, district, name string) ([]
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// An expired copy stays in the map, so the map needs a bound. Copies expire so soon that dropping all of them costs
+	// Expired values stay in the map, so limit its size. Values expire so quickly that dropping all of them costs
 	// little.
 	if len(c.copies) == maxItemCopies {
 		clear(c.copies)

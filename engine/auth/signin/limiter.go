@@ -9,15 +9,18 @@ import (
 	"github.com/motcua/motcua/engine/internal/backoff"
 )
 
-// rate allows a burst of failures, then one per interval.
+// rate configures a token bucket. It allows up to burst failed attempts at once, and then one more per interval.
 type rate struct {
 	burst    float64
 	interval time.Duration
 }
 
-// Failures are limited per login and address, per address, and per login. A browser in which the
-// officer has signed in before is limited by itself instead, so nobody else's failures count
-// against it.
+// Rate limits for failed sign-ins. For example, rate{5, time.Minute} allows five failures at once, and then one more
+// per minute.
+//
+// If the officer has signed in from the same browser before, an attempt counts only against perDevice. Other people's
+// failures therefore cannot lock the officer out of that browser. Any other attempt counts against each of the first
+// three limits.
 var (
 	perLoginAndAddress = rate{5, time.Minute}
 	perAddress         = rate{50, 10 * time.Second}
@@ -25,15 +28,19 @@ var (
 	perDevice          = rate{5, time.Minute}
 )
 
-// attemptSource says whose failures are counted together. Fields that do not matter are empty.
+// attemptSource is the key of one rate-limit bucket. It identifies a group of attempts whose failures are counted
+// together, such as all attempts from one IP address. Fields that do not define the group are empty.
 type attemptSource struct {
 	rate                   rate
 	login, address, device string
-	isReceipt              bool // a look-up, whose login is a case number
+	isReceipt              bool // the attempts are to look up a case with its receipt, and login holds the case number
 }
 
-// sourcesOf returns what an attempt counts against. in.Device is the officer's own mark, or "".
-// The district plays no part: an officer has one login, with or without it.
+// sourcesOf returns the keys of the rate limits that apply to a sign-in attempt. A browser in which the officer has
+// used their password before has a single limit of its own. The caller must have cleared the Device field for any other
+// browser. Attempts from those are limited by login and by IP address.
+//
+// The keys do not include the district, because an officer can sign in with or without naming the district.
 func sourcesOf(in Credentials) []attemptSource {
 	if in.Device != "" {
 		return []attemptSource{{rate: perDevice, device: in.Device}}
@@ -47,23 +54,23 @@ func sourcesOf(in Credentials) []attemptSource {
 	}
 }
 
-// limiter counts failed attempts. Each process counts separately, so n nodes allow n times as
-// many. It is safe for concurrent use.
+// limiter rate-limits guesses at passwords, one-time codes and the codes on receipts. It is safe for concurrent use.
+// The counts are kept in memory, so n server processes allow n times as many guesses.
 type limiter struct {
 	mu      sync.Mutex
 	buckets map[attemptSource]bucket
-	kept    int // how many buckets were left when full ones were last dropped
+	kept    int // the size of buckets after its last clean-up; decides when the next is due
 	codes   map[codeSource]wrongCodes
 }
 
-// bucket holds the failures that a source has left.
+// bucket is a token bucket. Each token allows one more failed attempt.
 type bucket struct {
 	tokens  float64
 	updated time.Time
 }
 
-// addressKey returns the key under which failures from an address are counted. For IPv6 it is
-// the /64 network, because one user controls all its addresses.
+// addressKey returns the rate-limit key for a client's IP address. An IPv6 address is reduced to its /64 network,
+// because one user controls all the addresses in that network. Any other text is returned unchanged.
 func addressKey(from string) string {
 	address, err := netip.ParseAddr(from)
 	if err != nil {
@@ -77,17 +84,22 @@ func addressKey(from string) string {
 	return network.String()
 }
 
-// maxBuckets is the number of buckets up to which full ones are never dropped.
+// maxBuckets is the number of buckets above which the limiter starts to delete full buckets to save memory.
 const maxBuckets = 10_000
 
-// take charges an attempt as a failure in advance, so that parallel attempts cannot evade the
-// limit. If any bucket is empty, it charges nothing and returns false.
+// take reports whether the rate limits allow an attempt to sign in or to look up a case. Each source, such as an IP
+// address or a login, has a token bucket. An allowed attempt removes one token from every source's bucket. If any
+// bucket is empty, take removes none and returns false.
+//
+// Call take before checking the attempt, so that parallel attempts cannot exceed the limit. Call refund afterwards
+// unless the attempt was a wrong guess.
 func (l *limiter) take(now time.Time, sources []attemptSource) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	// Dropping a full bucket loses nothing, because a missing one counts as full. Some take hours to fill, so their
-	// number must double before they are all read again, or guessers could make every attempt do that.
+	// Delete full buckets to save memory. Nothing is lost, because a missing bucket counts as full. Some buckets take
+	// hours to refill, so wait until the map has doubled before scanning it again. Otherwise an attacker could force a
+	// scan on every attempt.
 	if len(l.buckets) > max(maxBuckets, 2*l.kept) {
 		maps.DeleteFunc(l.buckets, func(s attemptSource, _ bucket) bool { return l.available(s, now) >= s.rate.burst })
 		l.kept = len(l.buckets)
@@ -102,14 +114,16 @@ func (l *limiter) take(now time.Time, sources []attemptSource) bool {
 	return true
 }
 
-// refund undoes take for an attempt that did not fail.
+// refund undoes a call of take, so that an attempt does not count against the rate limits. It is called when the
+// attempt turns out not to be a wrong guess.
 func (l *limiter) refund(now time.Time, sources []attemptSource) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.add(now, sources, 1)
 }
 
-// add adds delta tokens to the bucket of each source, up to its burst. The caller holds l.mu.
+// add changes how many attempts each source, such as an IP address, has left in its token bucket. A delta of -1 uses up
+// an attempt, and 1 refunds it. No bucket grows beyond its capacity. The caller must hold l.mu.
 func (l *limiter) add(now time.Time, sources []attemptSource, delta float64) {
 	if l.buckets == nil {
 		l.buckets = map[attemptSource]bucket{}
@@ -119,7 +133,8 @@ func (l *limiter) add(now time.Time, sources []attemptSource, delta float64) {
 	}
 }
 
-// available returns the tokens of a source at now. A bucket that was never used is full.
+// available returns how many attempts a source, such as an IP address, has left in its token bucket. It includes the
+// tokens that were refilled since the last update. A bucket that is not in the map is full. The caller must hold l.mu.
 func (l *limiter) available(s attemptSource, now time.Time) float64 {
 	b, ok := l.buckets[s]
 	if !ok {
@@ -130,23 +145,28 @@ func (l *limiter) available(s attemptSource, now time.Time) float64 {
 	return min(s.rate.burst, b.tokens+refilled)
 }
 
-// With the right password, freeCodes wrong codes are allowed. Each further code is checked only
-// after a delay, which begins at factorStep and doubles up to maxCodeDelay.
+// Backoff for a client that sends the right password with wrong one-time codes. The first freeCodes wrong codes cause
+// no delay. After the next wrong code the client must wait 30 seconds (factorStep). The wait then doubles with each
+// wrong code, up to maxCodeDelay.
 const (
 	freeCodes    = 3
 	maxCodeDelay = 24 * time.Hour
 )
 
-// codeSource says whose wrong codes are counted together: those sent with one password, named by
-// its salt, from one known browser or from all others.
+// codeSource is the key under which wrong one-time codes are counted. The salt identifies an officer's current
+// password. The device identifies a browser in which the officer has signed in before, and is "" for all other
+// browsers.
 type codeSource struct{ salt, device string }
 
 type wrongCodes struct {
 	count int
-	next  time.Time // when the next code is looked at
+	next  time.Time // codes that arrive before this time are rejected unchecked
 }
 
-// takeCode counts a code as wrong in advance. It returns false if the code comes too soon.
+// takeCode reports whether a one-time code for an officer's sign-in may be checked now. It returns false while the
+// client must still wait because of earlier wrong codes.
+//
+// An allowed code is counted as wrong in advance. Call resetCodes if the code turns out to be right.
 func (l *limiter) takeCode(now time.Time, s codeSource) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -167,7 +187,8 @@ func (l *limiter) takeCode(now time.Time, s codeSource) bool {
 	return true
 }
 
-// resetCodes ends the delay after a right code.
+// resetCodes forgets a client's wrong one-time codes, and ends the delay that they caused. It is called after a right
+// code.
 func (l *limiter) resetCodes(s codeSource) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

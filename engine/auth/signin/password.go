@@ -20,32 +20,35 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// credentials is the stored form of an officer's password and second factor.
+// credentials is the stored form of an officer's password and second factor (TOTP).
 type credentials struct {
 	Salt   []byte `json:"salt"`
-	Key    []byte `json:"key"` // argon2id of the password
+	Key    []byte `json:"key"` // the argon2id hash of the password
 	Passes uint32 `json:"passes"`
-	Memory uint32 `json:"memory"`           // KiB
-	Factor []byte `json:"factor,omitempty"` // the TOTP secret
+	Memory uint32 `json:"memory"`           // in KiB
+	Factor []byte `json:"factor,omitempty"` // the TOTP secret, or nil if the officer has no second factor
 	PasswordInfo
 }
 
-// PasswordInfo tells an officer when their password was set, and whose invitation set it. By
-// is zero if they changed it themselves or the invitation came from the command line.
+// PasswordInfo records when and how an officer's password was set. If the officer set it through an invitation link, By
+// is the person who issued that link. By is zero if the link came from the command line, or if the officer has changed
+// the password since.
 type PasswordInfo struct {
 	Since time.Time     `json:"since"`
 	By    view.Identity `json:"by,omitzero"`
 }
 
-// PasswordInfo describes the officer's password, or returns ErrUnauthenticated if they have
-// none.
+// PasswordInfo returns when and how an officer's password was set. It returns ErrUnauthenticated if the officer has no
+// valid password.
 func (a *Access) PasswordInfo(ctx context.Context, who view.Identity) (PasswordInfo, error) {
 	stored, err := a.loadCredentials(ctx, who)
 	return stored.PasswordInfo, err
 }
 
-// loadCredentials returns an officer's credentials. It returns ErrUnauthenticated if they have none, or
-// have been without a post since they set the password: their id may now be someone else's.
+// loadCredentials returns an officer's stored password hash and second factor, or ErrUnauthenticated if there are none.
+//
+// It also returns ErrUnauthenticated if the officer has left the district's staff at any time since the password was
+// set. The officer's ID may have been given to somebody else since then.
 func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (credentials, error) {
 	stored, err := load[credentials](ctx, a, kv.Credentials, who.District, who.Officer)
 	if err != nil {
@@ -62,16 +65,19 @@ func (a *Access) loadCredentials(ctx context.Context, who view.Identity) (creden
 	return stored, nil
 }
 
-// cost is OWASP's recommendation for argon2id, in the variant with 19 MiB of memory.
+// cost holds the argon2id parameters for new passwords. They are OWASP's recommendation, in the variant with 19 MiB of
+// memory.
 var cost = credentials{Passes: 2, Memory: 19 * 1024}
 
-// deriveKey hashes a password with the salt and cost of the credentials. It normalises the password to NFC
-// first, because keyboards differ.
+// deriveKey returns the argon2id hash of password, using the salt and cost parameters in stored. The password is first
+// normalised to Unicode NFC, because keyboards encode accented letters differently.
+//
+// Only a few hashes run at once. deriveKey returns ErrUnavailable if ctx ends while it waits for its turn.
 func (a *Access) deriveKey(ctx context.Context, stored *credentials, password string) ([]byte, error) {
 	const threads, keyLength = 1, 32
 
 	select {
-	case a.hashSlots <- struct{}{}: // many sign-ins at once cost time, not memory
+	case a.hashSlots <- struct{}{}: // limits the memory that simultaneous sign-ins can use
 		defer func() { <-a.hashSlots }()
 		normalised := []byte(norm.NFC.String(password))
 		return argon2.IDKey(normalised, stored.Salt, stored.Passes, stored.Memory, threads, keyLength), nil
@@ -85,20 +91,22 @@ func (a *Access) deriveKey(ctx context.Context, stored *credentials, password st
 	}
 }
 
-// Credentials is the input of a sign-in.
+// Credentials holds what an officer submits to sign in, and where the attempt comes from.
 type Credentials struct {
 	District string // may be "" if the login is unique across districts
-	Login    string // the login in the district file, or the id of an officer without one
+	Login    string // the officer's login from the district's configuration, or their ID if they have no login
 	Password string
-	Code     string // the TOTP code; "" without a second factor
-	Address  string // the client's address, for rate limiting and the log
-	Device   string // what the browser has kept from [Access.RememberDevice], or ""
+	Code     string // the one-time code (TOTP), or "" if the officer has no second factor
+	Address  string // the client's IP address, for rate limiting and logging
+	Device   string // the value from [Access.RememberDevice] that the browser has kept, or ""
 }
 
-// SignIn starts a session and returns the secret for its cookie. An unknown login, a wrong
-// password and a wrong code all return ErrUnauthenticated after about the same time. It returns
-// ErrDenied if the password is right but the officer has not set up the second factor that
-// their post requires.
+// SignIn checks an officer's password and one-time code, and starts a session. It returns the secret for the session
+// cookie, and the officer's identity.
+//
+// An unknown login, a wrong password and a wrong code all return ErrUnauthenticated after about the same time. Repeated
+// failures lead to [ErrTooManyAttempts]. SignIn returns ErrDenied if the password is right, but the officer's post
+// requires a second factor that has not been set up.
 func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who view.Identity, err error) {
 	who, _, err = a.verify(ctx, in)
 	if err != nil {
@@ -107,9 +115,12 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 	return a.StartPasswordSession(ctx, who)
 }
 
-// StartPasswordSession is [Access.StartSession] for an officer who has just set or proven
-// their password. Without a second factor, the session ends as soon as their post requires
-// one.
+// StartPasswordSession starts a session for an officer who has just set or entered their password, and returns the
+// secret for the session cookie. It does not check the password.
+//
+// Some posts, such as head of a unit, require a second factor. If the officer has not set one up, the session is marked
+// as PasswordOnly, and stops working as soon as the officer gets such a post. That is the only difference from
+// [Access.StartSession].
 func (a *Access) StartPasswordSession(
 	ctx context.Context, who view.Identity,
 ) (secret string, _ view.Identity, err error) {
@@ -120,20 +131,22 @@ func (a *Access) StartPasswordSession(
 	return a.startSession(ctx, grant{district: who.District, Officer: who.Officer, PasswordOnly: stored.Factor == nil})
 }
 
-// maxLoginBytes is the length above which a login is taken to be nobody's.
+// maxLoginBytes is the maximum length of a login. A longer login is treated as unknown.
 const maxLoginBytes = 200
 
-// verify finds the credentials of a login, and calls checkCredentials within the rate limits. It logs each attempt that
-// is wrong or over the limits. An unknown login is hashed and limited like a known one, so as not to reveal which
-// exist.
+// verify checks the login, password and one-time code of a sign-in attempt, and returns the officer and their stored
+// credentials. It applies the rate limits, and logs attempts that are wrong or over a limit.
+//
+// An unknown login goes through the same hashing and rate limiting as a known login, so that an attacker cannot tell
+// which logins exist.
 func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, credentials, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return view.Identity{}, credentials{}, err
 	}
 
-	// The login becomes a key of the limiter, and the password is hashed, so both need a bound. Longer credentials are
-	// replaced by empty ones, with which the attempt fails like that of any unknown login.
+	// Bound the input, because the login becomes a key in the limiter and the password is hashed. With empty values,
+	// the attempt fails in the same way as for any unknown login.
 	if len(in.Login) > maxLoginBytes || len(in.Password) > maxPasswordBytes {
 		in.Login = ""
 		in.Password = ""
@@ -143,8 +156,8 @@ func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, cre
 		return view.Identity{}, credentials{}, err
 	}
 
-	// This officer's mark, from RememberDevice, shows that the officer has used their password in this browser before.
-	// Such a browser has a limit of its own, so a stranger's guesses cannot lock it out.
+	// Keep in.Device only if it proves that this officer has used their password in this browser before (see
+	// RememberDevice). Such a browser has its own rate limit, so a stranger's guesses cannot lock it out.
 	in.Device = stored.markIn(in.Device)
 	sources := sourcesOf(in)
 	if !a.limiter.take(now, sources) {
@@ -158,7 +171,7 @@ func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, cre
 		return view.Identity{}, credentials{}, errBadCredentials()
 	}
 
-	// No wrong guess was found, so the attempt does not count, even if it ends in an error.
+	// The attempt was not a wrong guess, so it does not count against the limits, even if err is not nil.
 	a.limiter.refund(now, sources)
 	if err != nil {
 		return view.Identity{}, credentials{}, err
@@ -166,8 +179,8 @@ func (a *Access) verify(ctx context.Context, in Credentials) (view.Identity, cre
 	return who, stored, nil
 }
 
-// logFailedSignIn logs a failure with its officer, if the login has one. It never logs the login that was typed, which
-// may be a password in the wrong field.
+// logFailedSignIn logs a failed sign-in, and names the officer unless who is zero. It never logs the login as typed,
+// because the user may have typed their password into the wrong field.
 func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, who view.Identity) {
 	attrs := []any{"reason", reason, "address", address}
 	if who.Officer != "" {
@@ -176,10 +189,13 @@ func (a *Access) logFailedSignIn(ctx context.Context, reason, address string, wh
 	a.config.Log.WarnContext(ctx, "a sign-in failed", attrs...)
 }
 
-// findCredentials returns the officer with a login, or the zero Identity, and their credentials. Without
-// credentials it returns a dummy that no password fits, but that takes as long to try.
+// findCredentials looks up the officer who has the login in.Login, and returns the officer's identity and stored
+// credentials. The identity is zero if the login is unknown or ambiguous.
+//
+// If there is no such officer, or the officer has no valid password, it returns dummy credentials that match no
+// password. Checking the dummy takes as long as a real check, so timing does not reveal which logins exist.
 func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Identity, credentials, error) {
-	dummy := cost // it has no key
+	dummy := cost // the usual hashing parameters, but no Key, so no password matches
 
 	who, err := a.findByLogin(ctx, in.District, in.Login, true)
 	if errors.Is(err, errs.ErrUnauthenticated) { // the login is unknown or ambiguous
@@ -190,7 +206,7 @@ func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Iden
 	}
 
 	stored, err := a.loadCredentials(ctx, who)
-	// The officer has no valid password. They are returned even so, for the log to name them.
+	// The officer has no valid password. Return their identity anyway, so that the log can name them.
 	if errors.Is(err, errs.ErrUnauthenticated) {
 		return who, dummy, nil
 	}
@@ -200,8 +216,11 @@ func (a *Access) findCredentials(ctx context.Context, in Credentials) (view.Iden
 	return who, stored, nil
 }
 
-// checkCredentials returns what is wrong with a password and a code, for the log, or "". An error never comes with a
-// failure: either the check could not be made, or the password is right but a required second factor is not set up.
+// checkCredentials checks the password and one-time code of a sign-in attempt against the officer's stored credentials.
+// If either is rejected, failure is the reason to log, and err is nil. On success, failure is "" and err is nil.
+//
+// An error means that the check could not be made, or that the password is right but the officer has not set up a
+// required second factor (ErrDenied).
 func (a *Access) checkCredentials(
 	ctx context.Context, who view.Identity, stored *credentials, in Credentials, now time.Time,
 ) (failure string, err error) {
@@ -213,7 +232,8 @@ func (a *Access) checkCredentials(
 		return "wrong login or password", nil
 	}
 
-	// An officer who has set up a second factor relies on it, so it is checked even if their post does not require one.
+	// Check the second factor even if the officer's post does not require one, because an officer who has set it up
+	// relies on it.
 	if stored.Factor != nil {
 		return a.checkCode(ctx, who, stored, in, now)
 	}
@@ -232,11 +252,16 @@ func (a *Access) checkCredentials(
 	return "", nil
 }
 
-// checkCode is checkCredentials once the password is right.
+// checkCode checks the one-time code (TOTP) of a sign-in attempt whose password was right. It records an accepted code,
+// so that the code cannot be used again.
+//
+// If the code is wrong, was already used, or comes too soon after wrong codes, failure is the reason to log. On
+// success, failure is "" and err is nil.
 func (a *Access) checkCode(
 	ctx context.Context, who view.Identity, stored *credentials, in Credentials, now time.Time,
 ) (failure string, err error) {
-	// While the system clock is not trusted, now stands still, and no delay would end by it.
+	// If the system clock has jumped, the engine distrusts the clock, and the engine's own time stands still. Measure
+	// delays by the system clock in that case, because otherwise they would never end.
 	untrusted, err := a.host.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return "", err
@@ -246,31 +271,33 @@ func (a *Access) checkCode(
 		systemTime = untrusted.Seen
 	}
 
-	// After a few wrong codes, each further one must wait longer, or whoever knows the password could try them all. The
-	// salt stands for the password, so a new password starts a new count.
+	// Back off after wrong codes, because otherwise somebody who knows the password could try every code. The count is
+	// keyed by the salt, so a new password starts a new count.
 	source := codeSource{salt: string(stored.Salt), device: in.Device}
 	if !a.limiter.takeCode(systemTime, source) {
 		return "right password, too soon after wrong codes", nil
 	}
 
 	step := a.matchCode(stored.Factor, in.Code, now)
-	if step == 0 { // the code fits no time step near now
-		// An untrusted clock may be right, and then an administrator must be able to sign in to confirm it.
+	if step == 0 { // the code is not valid at the engine's time
+		// Try the system time too. A distrusted clock may be right, and an administrator must be able to sign in to
+		// confirm it.
 		step = matchStep(stored.Factor, in.Code, systemTime)
 	}
 	if step == 0 {
 		return "right password, wrong code", nil
 	}
 
-	// A used code is refused. It is remembered for four steps, because matchStep accepts it during three.
+	// Reject a code that was already used. A code is valid for three 30-second steps, so it is enough to remember it
+	// for four.
 	usedCode := grant{
 		Officer:  who.Officer,
 		district: who.District,
 		name:     hash(who.Officer + " " + strconv.FormatInt(step, 10)),
 	}
 
-	// The store cannot read and write an item in one step, so only one sign-in at a time may try a code. This guard is
-	// in memory, and does not cover a simultaneous sign-in on another node.
+	// Let only one sign-in at a time use a code, because the store cannot read and write an item atomically. This lock
+	// is in memory, so it does not stop a simultaneous sign-in on another node.
 	key := itemKey{kv.Seen.Kind(), who.District, usedCode.name}
 	if _, isTaken := a.usedNow.LoadOrStore(key, true); isTaken {
 		return "right password, used code", nil
@@ -285,8 +312,8 @@ func (a *Access) checkCode(
 		return "", err
 	}
 
-	// The delay ends only for an unused code. Otherwise somebody who saw a code being typed could send it again to
-	// clear the count of their wrong guesses.
+	// Reset the backoff only now that the code is known to be unused. Otherwise somebody who saw a code being typed
+	// could send it again to clear their own count of wrong guesses.
 	a.limiter.resetCodes(source)
 	_, err = a.saveGrant(ctx, kv.Seen, usedCode, 4*factorStep)
 	return "", err
@@ -309,15 +336,19 @@ func errBadCredentials() error {
 }
 
 const (
-	// firstInvitationLifetime lets the invitation of an officer without a password outlast a long weekend.
+	// firstInvitationLifetime is how long an invitation (a link for setting a password) is valid if the officer has no
+	// password yet. It is long enough to outlast a long weekend.
 	firstInvitationLifetime = 7 * 24 * time.Hour
-	// resetLifetime is shorter, because a reset takes over a login that is in use.
+	// resetLifetime is how long an invitation is valid if the officer already has a password. It is shorter, because
+	// the link can take over a login that is in use.
 	resetLifetime = 3 * 24 * time.Hour
-	// setupLifetime is that of a set-up link, and of the invitation to which the same link leads again.
+	// setupLifetime is how long the link for creating the first district is valid. It also applies to the resulting
+	// invitation for the first administrator.
 	setupLifetime = 3 * 24 * time.Hour
 )
 
-// invitationLifetime returns how long a new invitation of an officer is valid.
+// invitationLifetime returns how long a new invitation (a link for setting a password) should be valid. The time is
+// shorter if the officer already has a password, because the link could then take over a login that is in use.
 func (a *Access) invitationLifetime(ctx context.Context, who view.Identity) (time.Duration, error) {
 	_, err := a.loadCredentials(ctx, who)
 	if errors.Is(err, errs.ErrUnauthenticated) {
@@ -329,33 +360,39 @@ func (a *Access) invitationLifetime(ctx context.Context, who view.Identity) (tim
 	return resetLifetime, nil
 }
 
-// Invitation holds the details for the page on which an officer sets a password.
+// Invitation holds what is needed to show the page on which an officer sets a password. The officer reaches that page
+// through a single-use link from [Client.Invite].
 type Invitation struct {
 	view.Identity
-	// FactorURL is the otpauth URL that sets up the second factor. NeedsFactor reports that
-	// the officer's post requires one.
+	// FactorURL is the otpauth URL, usually shown as a QR code, that sets up the second factor in an authenticator app.
+	// NeedsFactor reports whether the officer's post requires a second factor.
 	FactorURL   string
 	NeedsFactor bool
-	// Seed is the random value that the secret in FactorURL comes from. It is stored nowhere:
-	// the visitor keeps it until they call [Access.SetPassword]. It must never be part of a link.
+	// Seed is the random value from which the secret in FactorURL is derived. The server does not store it, so the
+	// browser must keep it for the call to [Access.SetPassword]. It must never be part of a link.
 	Seed string
 
 	factor []byte
 	by     view.Identity
 }
 
-// Invitation returns the invitation with this secret, or ErrUnauthenticated. An invitation is
-// void while its issuer lacks the right to invite, because they know the secret.
+// Invitation returns the data for the page on which an officer sets a password. The officer reaches that page through a
+// single-use link, called an invitation. The secret parameter comes from that link.
 //
-// Each visitor is offered a second factor of their own. seed is the Seed that this visitor got
-// before, or "" for a new one.
+// The page also offers a key for an authenticator app (the second factor). That key is derived from a random seed,
+// which only the browser keeps. On a browser's first visit, pass "" to get a new seed. On later visits, pass the
+// returned Seed to get the same key again.
+//
+// It returns ErrUnauthenticated if the invitation is unknown, used or expired. It does the same if the person who
+// issued the link has lost the right to invite, because that person could use the link too.
 func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitation, error) {
 	stored, err := a.authenticate(ctx, kv.Invitation, secret)
 	if err != nil {
 		return Invitation{}, err
 	}
 
-	// A password in a district that another has continued since would not sign anybody in.
+	// Reject the invitation if its district has since been merged into another, because a password in the old district
+	// cannot be used to sign in.
 	lineage, err := a.lineageDistricts(ctx, stored.district)
 	if err != nil {
 		return Invitation{}, err
@@ -364,7 +401,7 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		return Invitation{}, errUnauthenticated()
 	}
 
-	if stored.By.Officer != "" { // otherwise the operator issued it, who needs no right
+	if stored.By.Officer != "" { // empty if the operator issued the invitation; the operator needs no right
 		err := a.engine.As(stored.By).InDistrict(stored.district).Can(ctx, auth.OpPasswordReset, stored.Officer)
 		if errors.Is(err, errs.ErrDenied) {
 			return Invitation{}, errUnauthenticated()
@@ -380,8 +417,8 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 		return Invitation{}, err
 	}
 
-	// A first visit has no seed, and one of the wrong length is not from newSeed. With an empty or short seed, whoever
-	// knows the link, such as its issuer, could work out the second factor.
+	// Replace a seed that is missing, as on a first visit, or that has the wrong length. With an empty or short seed,
+	// anyone who knows the link, such as its issuer, could work out the second factor.
 	if len(seed) != hex.EncodedLen(factorLength) {
 		seed = newSeed()
 	}
@@ -396,11 +433,16 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 	}, nil
 }
 
-// SetPassword redeems an invitation. A code also sets up the second factor that
-// [Access.Invitation] offered with seed, and is mandatory if the post requires one. The officer's
-// sessions end, and so do their tokens from a district that was merged into theirs. If they had a
-// password before, all their tokens end, because whoever knew it may have created them. A weak
-// password or a wrong code returns ErrInvalid and leaves the invitation valid.
+// SetPassword sets an officer's password by redeeming an invitation link, and returns the officer. The secret parameter
+// comes from the link. The seed parameter is the Seed that [Access.Invitation] returned, from which the key for the
+// officer's authenticator app is derived.
+//
+// To set up that app as a second factor, pass its current code. The code is mandatory if the officer's post requires a
+// second factor. A weak password or a wrong code returns ErrInvalid and leaves the invitation valid.
+//
+// SetPassword ends the officer's sessions. If the officer had a password before, it also revokes all their API tokens,
+// because whoever knew the old password may have created them. Tokens from before a merger of districts are always
+// revoked, because the old district's administrator may have created them.
 func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (view.Identity, error) {
 	invitation, err := a.Invitation(ctx, secret, seed)
 	if err != nil {
@@ -432,14 +474,14 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	if err != nil {
 		return view.Identity{}, err
 	}
-	// The tokens of a district that was merged are honoured only until the officer accepts an invitation to the
-	// continuing one, because the old district's administrator could have obtained one for any id. A token of the
-	// continuing district survives a first password, as no password can have earned it.
+	// Always revoke tokens from before a merger, because the old district's administrator could have obtained a token
+	// for any officer ID. Keep the current district's tokens if this is the officer's first password, because they
+	// cannot have been created with a stolen password.
 	mustEnd := func(token *grant) bool {
 		isFromBeforeMerger := token.district != who.District
 		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)
 	}
-	// The tokens end before saveCredentials uses up the invitation, so that the officer can try again if this fails.
+	// Revoke the tokens before saveCredentials uses up the invitation, so that the officer can try again if this fails.
 	if err := a.deleteGrants(ctx, kv.Token, who.District, mustEnd); err != nil {
 		return view.Identity{}, err
 	}
@@ -450,7 +492,9 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	return who, nil
 }
 
-// hadPassword reports whether an officer has set a password in any district of their lineage.
+// hadPassword reports whether an officer has had a password, even one that is no longer valid. If so, somebody who
+// stole that password may have created API tokens, which SetPassword must revoke. It searches the officer's current
+// district and the districts that were merged into it.
 func (a *Access) hadPassword(ctx context.Context, who view.Identity) (bool, error) {
 	lineage, err := a.lineageDistricts(ctx, who.District)
 	if err != nil {
@@ -470,10 +514,14 @@ func (a *Access) hadPassword(ctx context.Context, who view.Identity) (bool, erro
 	return false, nil
 }
 
-// ChangePassword sets a new password for an officer who proves the current one, and their
-// second factor, as for a sign-in. in.District and in.Login are ignored. Their sessions end;
-// their second factor and tokens remain. It returns ErrInvalid if the credentials are wrong,
-// or if the new password is weak or equals in.Password.
+// ChangePassword replaces the password of a signed-in officer, and ends all their sessions. Their second factor and API
+// tokens remain valid.
+//
+// The password parameter is the new password. The credentials must hold the current password and one-time code, which
+// are checked and rate-limited as for [Access.SignIn]. Their District and Login fields are ignored.
+//
+// ChangePassword returns ErrInvalid if the current password or code is wrong, or if the new password is weak or
+// unchanged.
 func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Credentials, password string) error {
 	if err := a.engine.As(who).Can(ctx, auth.OpPasswordChange, ""); err != nil {
 		return err
@@ -481,8 +529,8 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	if err := checkStrength(password); err != nil {
 		return err
 	}
-	// Saving the same password would report a change, although whoever knows the password could still use it.
-	// They are compared in NFC, as deriveKey hashes them.
+	// Reject an unchanged password, because reporting success would suggest that the old password no longer works.
+	// Compare in NFC, the form that deriveKey hashes.
 	if norm.NFC.String(password) == norm.NFC.String(in.Password) {
 		return &errs.Error{
 			Kind:    errs.ErrInvalid,
@@ -490,14 +538,15 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 		}
 	}
 
-	// A session outlives a merger, but a password does not follow it to the continuing district.
+	// The session may date from before the officer's district was merged into another. Passwords do not carry over in a
+	// merger, so use the current district.
 	lineage, err := a.lineageDistricts(ctx, who.District)
 	if err != nil {
 		return err
 	}
 	who.District = lineage[0]
-	// verify would report missing credentials as a wrong password. Any other error is left to verify, which loads the
-	// credentials again.
+	// Report a missing password here, because verify would report it as a wrong password. Any other error is left to
+	// verify, which loads the credentials again.
 	if _, err := a.loadCredentials(ctx, who); errors.Is(err, errs.ErrUnauthenticated) {
 		return &errs.Error{
 			Kind:    errs.ErrInvalid,
@@ -514,7 +563,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	in.District = who.District
 	in.Login = cmp.Or(roster.People[who.Officer].Login, who.Officer)
 	_, current, err := a.verify(ctx, in)
-	// The caller is still signed in, whereas ErrUnauthenticated would say that their session has ended.
+	// Do not return ErrUnauthenticated, which would tell the caller that their session has ended.
 	if errors.Is(err, errs.ErrUnauthenticated) {
 		return &errs.Error{
 			Kind:    errs.ErrInvalid,
@@ -533,8 +582,9 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	return a.saveCredentials(ctx, who, password, renewed)
 }
 
-// saveCredentials hashes the password into the credentials and stores them. It ends the officer's invitations
-// and sessions.
+// saveCredentials hashes an officer's new password with a fresh salt, and saves it. The stored parameter supplies the
+// rest of the record, such as the second factor. It also cancels the officer's invitations (links for setting a
+// password) and ends their sessions.
 func (a *Access) saveCredentials(ctx context.Context, who view.Identity, password string, stored credentials) error {
 	stored.Passes = cost.Passes
 	stored.Memory = cost.Memory
@@ -547,7 +597,8 @@ func (a *Access) saveCredentials(ctx context.Context, who view.Identity, passwor
 	}
 	stored.Key = key
 
-	// Invitations end first, so that a failure cannot leave the new password stored with its link still usable.
+	// Delete the invitations first, so that a failure cannot leave the new password stored while its link is still
+	// usable.
 	isTheirs := func(g *grant) bool { return g.Officer == who.Officer }
 	if err := a.deleteGrants(ctx, kv.Invitation, who.District, isTheirs); err != nil {
 		return err
@@ -555,6 +606,6 @@ func (a *Access) saveCredentials(ctx context.Context, who view.Identity, passwor
 	if err := kv.Credentials.Put(ctx, a.items, who.District, who.Officer, stored); err != nil {
 		return err
 	}
-	// Sessions end last, so that one that was started with the old password during the steps above ends too.
+	// Delete the sessions last, to include any session that was started with the old password during the steps above.
 	return a.deleteGrants(ctx, kv.Session, who.District, isTheirs)
 }

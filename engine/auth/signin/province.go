@@ -12,13 +12,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// newProvinceToken is [Client.NewServiceToken] for a service that has a Province. keeper is the district that is to
-// keep the token, or "".
+// newProvinceToken creates an API token that is valid in every district of service.Province. With it, a service (an
+// external program, such as a portal) can act for applicants. Only the server's operator may create such a token. The
+// service's name is then reserved in the province, so that district administrators cannot use it.
+//
+// Every token is stored under one district. The keeper parameter selects that district; "" means the province's first
+// district by ID.
 func (c *Client) newProvinceToken(
 	ctx context.Context, keeper string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
-	// isOperator would also be true for a service that acts for no officer. No service has this right, so this check
-	// turns them away first.
+	// The isOperator test below is not enough, because a service that acts for no officer passes it too. No service has
+	// the right to issue tokens, so this check keeps services out.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
 		return authview.Token{}, err
 	}
@@ -43,15 +47,16 @@ func (c *Client) newProvinceToken(
 		return authview.Token{}, errs.New(errs.ErrInvalid, "that district is not in the province «%s»", service.Province)
 	}
 
-	// The name gives access to the cases of the service's applicants, so no administrator's token in the province may
-	// have it.
+	// Check that no administrator in the province has issued a token under this name, because the name gives access to
+	// the cases of the service's applicants.
 	for _, district := range members {
 		if err := c.checkNameForOperator(ctx, district, service.Name); err != nil {
 			return authview.Token{}, err
 		}
 	}
 
-	// The name is reserved last, so that a refused request reserves nothing. If that fails, the secret is withheld.
+	// Reserve the name last, so that a refused request reserves nothing. If the reservation fails, do not return the
+	// token's secret.
 	token, err := c.newServiceToken(ctx, keeper, service, lifetime)
 	if err != nil {
 		return authview.Token{}, err
@@ -63,8 +68,9 @@ func (c *Client) newProvinceToken(
 	return token, nil
 }
 
-// districtsOfProvince returns the lineages of a province that this database runs, sorted. It fails if any district
-// cannot be read, because that may be one of them.
+// districtsOfProvince returns the sorted IDs of the districts in a province. It omits districts that were merged into
+// another district or relocated to another database. It fails if any district in the database cannot be read, because
+// that district might belong to the province.
 func (a *Access) districtsOfProvince(ctx context.Context, province string) ([]string, error) {
 	all, err := a.host.Districts.AllMetadata(ctx)
 	if err != nil {
@@ -80,7 +86,9 @@ func (a *Access) districtsOfProvince(ctx context.Context, province string) ([]st
 	return members, nil
 }
 
-// isReservedInProvince reports whether the operator has ever issued a token for a district's province under a name.
+// isReservedInProvince reports whether a service name is reserved in the province to which a district belongs. A name
+// is reserved permanently once the operator has issued a province-wide API token under that name. The result is false
+// for a district without a province.
 func (a *Access) isReservedInProvince(ctx context.Context, district, name string) (bool, error) {
 	_, org, err := a.host.Districts.LineageOf(ctx, district)
 	if err != nil {
@@ -92,10 +100,12 @@ func (a *Access) isReservedInProvince(ctx context.Context, district, name string
 	return kv.ReservedService.Has(ctx, a.items, kv.WholeStore, reservationName(org.Province(), name))
 }
 
-// reservationName returns the name of the item that reserves the name of a service in a province.
+// reservationName returns the store key that marks a service name as reserved in a province.
 func reservationName(province, service string) string { return service + "@" + province }
 
-// provinceTokens returns the tokens that cover a district, but that another district of its province keeps.
+// provinceTokens returns the API tokens that give access to a district although the district does not store them. A
+// province-wide token is valid in all districts of a province, but is stored under only one. The operator needs these
+// tokens in order to list or revoke all access to the district. Expired tokens are included.
 func (a *Access) provinceTokens(ctx context.Context, district string) ([]grant, error) {
 	lineage, org, err := a.host.Districts.LineageOf(ctx, district)
 	if err != nil {
@@ -111,7 +121,8 @@ func (a *Access) provinceTokens(ctx context.Context, district string) ([]grant, 
 
 	var covering []grant
 	for _, member := range members {
-		if member == lineage { // the caller lists these tokens itself
+		// Skip the given district, or its successor after a merger, because the caller already has those tokens.
+		if member == lineage {
 			continue
 		}
 		tokens, err := a.listGrants(ctx, kv.Token, member)
@@ -119,7 +130,8 @@ func (a *Access) provinceTokens(ctx context.Context, district string) ([]grant, 
 			return nil, err
 		}
 		for _, token := range tokens {
-			// A district may have joined this province while it keeps a token of its former one.
+			// Compare the provinces, because a district that has changed province may still store a token for its
+			// former province.
 			if token.isOfProvince() && token.Service.Province == org.Province() {
 				covering = append(covering, token)
 			}

@@ -9,25 +9,32 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/lookup"
 )
 
-// maxTypedNumber is far more bytes than any number has. Reading a longer text would let strangers waste time.
+// maxTypedNumber is the maximum length, in bytes, of a case number that a visitor types. It is far above any real
+// number, and only keeps attackers from wasting the server's time with long input.
 const maxTypedNumber = 1 << 10
 
-// Case numbers are easy to guess, so anybody can use up the attempts of one. Its holder then draws on a reserve, of
-// which each address gets so little that it takes 2,000 addresses to empty it.
+// Fallback rate limits for looking up a case with its receipt. Case numbers are easy to guess, so an attacker can use
+// up the normal limit for a number. These limits then still let the real applicant in. Each IP address gets only 5 of a
+// number's 10,000 fallback attempts, so an attacker needs 2,000 addresses to use them all up at once.
 var (
 	reservePerNumber  = rate{10_000, 10 * time.Second}
 	reservePerAddress = rate{5, time.Hour}
 )
 
-// wrongReceiptTime is the least time that a wrong guess takes. It hides whether the search has found the number.
+// wrongReceiptTime is the minimum time that TryReceipt takes to reject a wrong guess, so that timing does not reveal
+// whether the case number exists.
 const wrongReceiptTime = 50 * time.Millisecond
 
-// TryReceipt makes an attempt to open a case with a receipt, unless too many have failed for that case number or from
-// that address. try checks the code, as WithReceipt of package applicant does, and its error is returned. Only
-// ErrUnauthenticated counts as a failure. Attempts are counted by the day and the count in the number, so writing it
-// in another way gains none.
+// TryReceipt rate-limits attempts to look up a case with the number and code that are printed on the applicant's
+// receipt. The from parameter is the client's IP address. The try function must check the code, for example by calling
+// WithReceipt of package applicant.
 //
-// When others have used up the attempts at a number, an address still gets a few from a much larger reserve.
+// If too many attempts have failed for the number or the address, TryReceipt returns [ErrTooManyAttempts] without
+// calling try. Otherwise it returns the error from try. Only ErrUnauthenticated counts as a failed attempt. Different
+// spellings of a case number share one limit.
+//
+// When other people have used up the limit for a number, each address still gets a few attempts, so that the real
+// applicant is not easily locked out.
 func (a *Access) TryReceipt(ctx context.Context, number, from string, try func() error) error {
 	if len(number) > maxTypedNumber {
 		return errUnauthenticated()
@@ -37,8 +44,8 @@ func (a *Access) TryReceipt(ctx context.Context, number, from string, try func()
 		return err
 	}
 
-	// The attempt is charged in advance, so that simultaneous guesses cannot exceed the limit. It is refunded unless
-	// it was a wrong guess: neither a right receipt nor an outage may lock an applicant out.
+	// Count the attempt in advance, so that simultaneous guesses cannot exceed the limit. It is refunded unless it was
+	// a wrong guess, because neither a right code nor an outage may lock an applicant out.
 	charged := a.chargeReceipt(now, lookup.ReceiptKey(number), addressKey(from))
 	if charged == nil {
 		return errTooManyAttempts()
@@ -52,7 +59,7 @@ func (a *Access) TryReceipt(ctx context.Context, number, from string, try func()
 		return err
 	}
 
-	// A wrong guess is answered no sooner than wrongReceiptTime, unless the caller has gone.
+	// Delay the response to a wrong guess, so that timing does not reveal whether the case exists.
 	select {
 	case <-earliestRefusal.C:
 	case <-ctx.Done():
@@ -60,8 +67,12 @@ func (a *Access) TryReceipt(ctx context.Context, number, from string, try func()
 	return err
 }
 
-// chargeReceipt charges an attempt to the usual limits, or else to the reserve. It returns the sources that it has
-// charged, or nil if neither allows the attempt.
+// chargeReceipt applies the rate limits to an attempt to look up a case with the number and code on an applicant's
+// receipt. It returns the keys of the limits that it charged, for a later refund. It returns nil if the attempt is not
+// allowed.
+//
+// An attacker can use up the normal limit for a case number. Each IP address then still gets a few attempts from a
+// reserve, so that the real applicant is not easily locked out.
 func (a *Access) chargeReceipt(now time.Time, number, address string) []attemptSource {
 	ofAddress := attemptSource{rate: perAddress, address: address, isReceipt: true}
 	usual := []attemptSource{ofAddress, {rate: perLogin, login: number, isReceipt: true}}

@@ -14,35 +14,40 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Officers holds the roster of each district, by district id. It is for code that signs people
-// in, which has no [view.Identity] yet.
+// Officers maps district IDs to their staff. It is for code that signs people in, and so has no [view.Identity] with
+// which to query the engine.
 type Officers map[string]Roster
 
-// Roster is the staff of one district. Its values are shared and must not be changed.
+// Roster describes the staff of one district. The data that it refers to is shared and must not be modified.
 type Roster struct {
-	// Title is the district's title, or its id if it has none.
+	// Title is the district's display name, or its ID if it has no name.
 	Title i18n.Text
-	// Organisation has the units and posts of today.
+	// Organisation holds the current units, and the officers' posts in them.
 	Organisation *organisation.View
-	// People are the names and logins, by officer. Those who have left keep theirs.
+	// People maps officer IDs to names and logins. It includes officers who have left.
 	People map[string]organisation.Person
-	// Timeline has the units and posts at any time.
+	// Timeline holds the history of the units and posts.
 	Timeline *organisation.Timeline
-	// Epoch is the id of the district's latest epoch that has signed everybody out, or "". A credential
-	// from another epoch may have been revoked in the history that was lost; see package backup.
+	// Epoch identifies the latest event that ended all sessions, such as a restore from backup. It is "" if there has
+	// been none. A session or token from before that event is suspect, because the record of its revocation may have
+	// been lost; see package backup.
 	Epoch string
-	// Zone is the district's local time.
+	// Zone is the district's time zone.
 	Zone calendar.Zone
 }
 
-// HasServedSince reports whether an officer has had a post without a break from the time since
-// until now. It is false for the zero Roster.
+// HasServedSince reports whether an officer has been on the district's staff continuously from the given time until
+// now. It returns false for the zero Roster.
 func (r Roster) HasServedSince(officer string, since time.Time) bool {
 	return r.Timeline != nil && r.Timeline.HasServedSince(officer, since)
 }
 
-// ReadOfficers returns the roster of a district. An unknown district has none. For "" it returns those of all reachable
-// districts that no other continues, and reads the register of each; [engine.Engine.DistrictTitles] is cheaper.
+// ReadOfficers returns the staff of a district, keyed by the district's ID. The map is empty if the district is
+// unknown. ReadOfficers checks no rights, because sign-in code needs it before anybody is authenticated.
+//
+// If district is "", it returns the staff of all districts, except those that are unreachable or were merged into
+// another. That reads every district's configuration log, so use [engine.Engine.DistrictTitles] if you need only the
+// districts' names.
 func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Officers, error) {
 	host := core.Unwrap(e)
 	ids := []string{district}
@@ -57,7 +62,8 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 	all := Officers{}
 	for _, id := range ids {
 		state, err := host.Districts.ConfigLog(ctx, id)
-		// The id may come from a sign-in form or a secret. An empty roster makes it fail like any wrong credential.
+		// Skip an unknown district, because the ID may come from a sign-in form or a token. The attempt then fails like
+		// any other wrong credential.
 		if errors.Is(err, errs.ErrNotFound) {
 			continue
 		}
@@ -69,8 +75,8 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 			return nil, err
 		}
 
-		// The caller may let somebody in by this roster. If a restore ends their session later
-		// in the same request, their command must fail.
+		// The caller may authenticate somebody with this roster. Record which restore (epoch) is the latest, so that
+		// the person's command fails if another restore ends their session during the request.
 		host.Node.ConfigLogs.PinEpoch(ctx, state)
 
 		all[id] = Roster{

@@ -23,7 +23,7 @@ import (
 // six digits, 30 seconds.
 const (
 	factorStep   = 30 * time.Second
-	factorLength = 20 // bytes of the shared secret, as RFC 4226 section 4 recommends
+	factorLength = 20 // the length of the shared secret in bytes, as RFC 4226 section 4 recommends
 )
 
 // encodeSecret returns secret in unpadded base32, the form that authenticator apps and package hotp take.
@@ -31,8 +31,11 @@ func encodeSecret(secret []byte) string {
 	return base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)
 }
 
-// matchCode is matchStep for the engine's time. A phone does not follow a virtual clock, so on one the real time
-// counts too.
+// matchCode checks a one-time code (TOTP) against an officer's secret. It returns the 30-second time step to which the
+// code belongs, or 0 if the code is wrong.
+//
+// The now parameter is the engine's time. If the engine runs on a virtual (simulated) clock, a code for the real time
+// is accepted too, because the user's phone shows real time.
 func (a *Access) matchCode(secret []byte, code string, now time.Time) int64 {
 	step := matchStep(secret, code, now)
 	if step == 0 && a.host.Districts.IsVirtual {
@@ -41,11 +44,11 @@ func (a *Access) matchCode(secret []byte, code string, now time.Time) int64 {
 	return step
 }
 
-// matchStep returns the time step whose code is code, or 0 if there is none. It accepts one
-// step before and after now, to allow for clock drift and typing.
+// matchStep checks a TOTP code. It returns the 30-second time step to which the code belongs, or 0 if the code is
+// wrong. It accepts the current step, the previous step and the next step, to allow for clock drift and slow typing.
 //
-// A TOTP code is the HOTP code (RFC 4226) of its time step. matchStep does not use totp.Validate, which does not say
-// which step matched, because the caller needs the step to refuse a code that was already used.
+// A TOTP code is the HOTP code (RFC 4226) of its time step. matchStep checks each step as HOTP, because the caller must
+// know which step matched in order to reject a code that is used twice.
 func matchStep(secret []byte, code string, now time.Time) int64 {
 	var found int64
 	present := now.Unix() / int64(factorStep/time.Second)
@@ -57,7 +60,7 @@ func matchStep(secret []byte, code string, now time.Time) int64 {
 	return found
 }
 
-// factorURL returns the otpauth URL that passes the secret to an app, usually as a QR code.
+// factorURL returns the otpauth URL that passes an officer's TOTP secret to an authenticator app, usually as a QR code.
 func factorURL(secret []byte, who view.Identity) string {
 	query := url.Values{
 		"secret": {encodeSecret(secret)},
@@ -72,31 +75,32 @@ func factorURL(secret []byte, who view.Identity) string {
 	return link.String()
 }
 
-// newSeed returns a random seed for deriveFactor.
+// newSeed returns a random value in hexadecimal, from which deriveFactor computes a new secret for an officer's
+// authenticator app.
 func newSeed() string {
 	var random [factorLength]byte
 	rand.Read(random[:]) // never fails
 	return hex.EncodeToString(random[:])
 }
 
-// deriveFactor returns the TOTP secret that an invitation offers to the visitor with a seed. The
-// seed makes it random. The invitation's secret keeps officers who share a browser from getting
-// the same one.
+// deriveFactor returns the TOTP secret to offer to an officer who is setting a password through an invitation link. The
+// seed is a random value that the officer's browser keeps. The invitation parameter is the secret in the link. It is
+// mixed in so that officers who share a browser get different TOTP secrets.
 func deriveFactor(seed, invitation string) []byte {
 	mac := hmac.New(sha256.New, []byte(seed))
 	mac.Write([]byte(invitation))
 	return mac.Sum(nil)[:factorLength]
 }
 
-// needsFactor reports whether the officer's post requires a second factor. Those of heads,
-// auditors and administrators do: the posts that may audit or load a district.
+// needsFactor reports whether an officer must use a second factor to sign in. That is required of anybody who may audit
+// a district or load its configuration: heads of units, auditors and administrators.
 func (a *Access) needsFactor(ctx context.Context, who view.Identity) (bool, error) {
 	for _, op := range []auth.Operation{auth.OpAudit, auth.OpDistrictLoad} {
 		err := a.engine.As(who).Can(ctx, op, "")
 		if errors.Is(err, errs.ErrDenied) {
 			continue
 		}
-		return true, err // in doubt, a second factor is required
+		return true, err // if the check fails, assume that a second factor is required
 	}
 	return false, nil
 }

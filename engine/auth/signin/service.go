@@ -21,31 +21,41 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// NewServiceToken creates a token with which a program acts as a service in the lineage of a district. It is like
-// [Client.NewToken], and is listed and revoked alike. A service that works in several districts has a token from
-// each, unless it has a Province. To replace a token, issue another under the same name.
+// NewServiceToken creates an API token for a service: an external program, such as a portal, that acts under its own
+// name and not as one officer. The token is valid in the given district, and covers the districts that were merged into
+// it. It is listed and revoked like a token from [Client.NewToken]. To replace a token, issue another under the same
+// service name.
 //
-// The token of a province is only for applicants, and also covers the districts that join the province later. It
-// reserves its name there for good, so that no administrator can use it. Only the operator issues, lists and revokes
-// such a token. One district of the province records and keeps it: the one given, or else the first by id.
+// The server's operator or a signed-in administrator may issue the token. An administrator's token stops working when
+// they no longer administer the district. Tokens with the same service name have access to the same applicants' cases,
+// so the operator and an administrator may not use the same name.
 //
-// The operator or a signed-in administrator may issue one. An administrator's ends when they no longer administer the
-// district. Only the operator may grant ForHeads; for anybody else it is ErrDenied. It is ErrConflict if an
-// administrator takes a name that the operator has used, or the operator one under which an administrator's token is
-// still stored. The error is ErrInvalid for a malformed name, a procedure that is unknown or confidential, an unknown
-// task, a service that could do nothing, or a life that is out of range.
+// Set service.Province to get one token for all districts of a province, including those that join later. Such a token
+// can act only for applicants, and only the operator can issue, list or revoke it. The province's administrators can
+// never use its service name. The token is stored under the given district, or by default under the province's first
+// district by ID.
+//
+// The errors include
+//
+//   - ErrDenied if anybody but the operator sets service.ForHeads, which lets the service act for heads of units;
+//   - ErrConflict if an administrator chooses a name that the operator has used;
+//   - ErrConflict if the operator chooses the name of an administrator's token that is still stored;
+//   - ErrInvalid for a malformed name, an unknown or confidential procedure, an unknown task, a service that could do
+//     nothing, or a lifetime that is out of range.
 func (c *Client) NewServiceToken(
 	ctx context.Context, district string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
 	district = cmp.Or(district, c.who.District)
-	service.District = "" // that of the token counts
+	service.District = "" // the district is taken from the token when the token is used
 	if service.Province != "" {
 		return c.newProvinceToken(ctx, district, service, lifetime)
 	}
 	return c.newServiceToken(ctx, district, service, lifetime)
 }
 
-// newServiceToken is [Client.NewServiceToken] once the district that keeps the token is known.
+// newServiceToken creates an API token for a service (an external program, such as a portal), and stores it under the
+// given district. It first checks the caller's rights, the service's description and its name. It implements
+// [Client.NewServiceToken] for both district and province-wide tokens.
 func (c *Client) newServiceToken(
 	ctx context.Context, district string, service view.Service, lifetime time.Duration,
 ) (authview.Token, error) {
@@ -53,22 +63,22 @@ func (c *Client) newServiceToken(
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
 		return authview.Token{}, err
 	}
-	// The right above is open to a caller with a token, but this one is not. Otherwise a stolen token could issue
-	// another that outlives its revocation. It is checked in the caller's own district, because an administrator who is
-	// delegated from another district does not have it in this one.
+	// Also require OpTokenNew, which callers who use a token never have. Otherwise a stolen token could issue another
+	// token that outlives its revocation. Check this right in the caller's own district, because an administrator who
+	// is delegated from another district does not have it in this one.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
 		return authview.Token{}, err
 	}
 
 	service.Procedures = slices.Compact(slices.Sorted(slices.Values(service.Procedures)))
 	service.Tasks = slices.Compact(slices.Sorted(slices.Values(service.Tasks)))
-	// The right to act for heads includes that to act for officers.
+	// A service that may act for the heads of units may act for ordinary officers too.
 	service.ForOfficers = service.ForOfficers || service.ForHeads
 	if err := checkService(ctx, client, &service); err != nil {
 		return authview.Token{}, err
 	}
 
-	// With such a token, an administrator could sign as a head without that head's second factor.
+	// With ForHeads, an administrator could use the token to act as a head without that head's second factor.
 	if service.ForHeads && !c.isOperator() {
 		return authview.Token{}, &errs.Error{
 			Kind:    errs.ErrDenied,
@@ -86,13 +96,16 @@ func (c *Client) newServiceToken(
 
 var serviceName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
-// isOnlyForApplicants reports whether a service acts for applicants, and does nothing else.
+// isOnlyForApplicants reports whether a service (an external program with an API token) may act for applicants and do
+// nothing else.
 func isOnlyForApplicants(service *view.Service) bool {
 	actsForStaff := service.ForOfficers || service.ForHeads
 	return service.ForApplicants && !actsForStaff && len(service.Tasks) == 0
 }
 
-// checkService returns ErrInvalid for a service that makes no sense in the client's district.
+// checkService validates the description of a service (an external program) before an API token is issued for it. It
+// returns ErrInvalid if the name is malformed, if the service would have nothing to do, or if a procedure or task is
+// unknown. It also rejects confidential procedures, which no service may access.
 func checkService(ctx context.Context, client *engine.Client, service *view.Service) error {
 	invalid := func(msg i18n.Msg, args ...any) error {
 		return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T(msg, args...)}
@@ -106,7 +119,8 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 	case !service.ForOfficers && !service.ForApplicants && len(service.Tasks) == 0:
 		return invalid("specify whom the service acts for, or which tasks it does")
 	}
-	// Reading the calendar fails for an unknown district. The procedures cannot show that, as districts share them.
+	// Read the calendar only to detect an unknown district. Looking up the procedures would not detect that, because
+	// all districts share one catalogue.
 	if _, err := client.Calendar(ctx, ""); err != nil {
 		return err
 	}
@@ -137,8 +151,9 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 	return nil
 }
 
-// checkName returns ErrConflict unless the caller may use the name of a service. The name gives access to the cases
-// of that service's applicants, so the operator and an administrator must not share one.
+// checkName returns ErrConflict if the caller may not issue an API token under the given service name. A service is an
+// external program, such as a portal. All tokens with the same service name have access to the same applicants' cases.
+// The server's operator and a district administrator must therefore never use the same name.
 func (c *Client) checkName(ctx context.Context, district, name string) error {
 	if c.isOperator() {
 		return c.checkNameForOperator(ctx, district, name)
@@ -146,7 +161,10 @@ func (c *Client) checkName(ctx context.Context, district, name string) error {
 	return c.checkNameForAdministrator(ctx, district, name)
 }
 
-// checkNameForOperator refuses a name under which an administrator's token is still stored, even an expired one.
+// checkNameForOperator checks that the server's operator may issue an API token under the given service name. Tokens
+// with the same name have access to the same applicants' cases, so the operator must not share a name with a district
+// administrator. It returns ErrConflict if the district still stores an administrator's token with that name, even an
+// expired one.
 func (c *Client) checkNameForOperator(ctx context.Context, district, name string) error {
 	tokens, err := c.access.listGrants(ctx, kv.Token, district)
 	if err != nil {
@@ -163,9 +181,12 @@ func (c *Client) checkNameForOperator(ctx context.Context, district, name string
 	return nil
 }
 
-// checkNameForAdministrator refuses a name that the operator has ever used in the lineage. It reads the registers and
-// not the stored tokens, because an administrator can revoke the operator's token. It also refuses a name that is
-// reserved in the district's province.
+// checkNameForAdministrator checks that a district administrator may issue an API token under the given service name.
+// It returns ErrConflict if the server's operator has ever used the name in the district, in a district that was merged
+// into it, or for its whole province.
+//
+// It searches the configuration logs, which record every token issued. The stored tokens are not enough, because an
+// administrator could revoke the operator's token to free the name.
 func (c *Client) checkNameForAdministrator(ctx context.Context, district, name string) error {
 	isReserved, err := c.access.isReservedInProvince(ctx, district, name)
 	if err != nil {
@@ -181,13 +202,13 @@ func (c *Client) checkNameForAdministrator(ctx context.Context, district, name s
 	}
 
 	isOperatorsToken := func(change adminview.ConfigLogChange) bool {
-		// The register names the operator as CommandLine.
+		// The configuration log records the operator as CommandLine.
 		if change.Kind != configlog.TokenKind || change.By != configlog.CommandLine {
 			return false
 		}
 		var token struct{ Service view.Service }
-		// The engine writes this field from a view.Service, so its own records decode. A body that does not decode
-		// names no service, and so reserves no name.
+		// Records that the engine wrote always decode. A record that does not decode names no service, and so reserves
+		// no name.
 		if err := json.Unmarshal(change.After, &token); err != nil {
 			return false
 		}
@@ -212,16 +233,19 @@ func errServiceNameTaken(message i18n.Text) error {
 	return &errs.Error{Kind: errs.ErrConflict, Message: message, Hint: i18n.T("choose another name")}
 }
 
-// checkIssuer returns ErrUnauthenticated if the administrator who issued a service's token, and so has seen its secret,
-// has left since or no longer administers its district. It also does so if the service's name is reserved in the
-// district's province, as when the district has joined it since. A token of the operator always passes.
+// checkIssuer checks that a service's API token can still be trusted, given who issued it. A token that the server's
+// operator issued always passes.
+//
+// For a token that an administrator issued, it returns ErrUnauthenticated if that person has since left or no longer
+// administers the district, because they know the token's secret. It also returns ErrUnauthenticated if the service's
+// name is now reserved for a province-wide token, which can happen when the district joins a province.
 func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 	issuer := token.By
 	if issuer.Officer == "" { // the operator
 		return nil
 	}
 
-	// The name would give this token access to the cases of the applicants of the province's own service.
+	// With a reserved name, this token would have access to the cases of applicants who use the province's own service.
 	isReserved, err := a.isReservedInProvince(ctx, token.district, token.Service.Name)
 	if err != nil {
 		return err
@@ -230,8 +254,7 @@ func (a *Access) checkIssuer(ctx context.Context, token *grant) error {
 		return &errs.Error{Kind: errs.ErrUnauthenticated, Message: nameIsOperators, Hint: i18n.T("ask for a new token")}
 	}
 
-	// The check of the right below sees only the present. This one keeps the token invalid if its issuer has left and
-	// has come back.
+	// Keep the token invalid if its issuer has left and come back. The check of the right below sees only the present.
 	hasServed, err := a.hasServedSince(ctx, issuer.District, issuer.Officer, token.Created)
 	if err != nil {
 		return err

@@ -18,18 +18,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// setupDistrict is where the links and leases of the set-up are stored, because no district exists yet.
+// setupDistrict is a placeholder district ID for storing set-up links and leases, which are needed before the first
+// real district exists.
 const setupDistrict = "setup"
 
-// A set-up must finish within setupTimeout. The lease of one that was killed lapses after setupLeaseLifetime.
+// Time limits for [Access.SetUp], which creates the first district. A set-up must finish within setupTimeout. If its
+// process is killed, its lease blocks other set-ups until setupLeaseLifetime has passed.
 const (
 	setupTimeout       = time.Minute
 	setupLeaseLifetime = 2 * setupTimeout
 )
 
-// NewSetupLink returns the secret with which somebody can create the first district, on any node and
-// within three days. It ends all earlier links, which may have been logged. It returns "" if the store
-// has a district.
+// NewSetupLink returns the secret for a set-up link, with which somebody can create the first district of a new
+// installation. The server calls it at start-up. It returns "" if the store already has a district.
+//
+// The link is valid for three days, on any node. All earlier links are cancelled, because they may have been written to
+// a log.
 func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 	isEmpty, err := a.host.Districts.IsEmpty(ctx)
 	if err != nil {
@@ -39,7 +43,7 @@ func (a *Access) NewSetupLink(ctx context.Context) (secret string, err error) {
 		return "", nil
 	}
 
-	// Deleting comes first, so that if two nodes start together, the link of at least one survives.
+	// Delete the old links before saving the new one, so that at least one link survives if two nodes start together.
 	if err := a.deleteSetupLinks(ctx); err != nil {
 		return "", err
 	}
@@ -56,8 +60,11 @@ func (a *Access) deleteSetupLinks(ctx context.Context) error {
 	return a.deleteGrants(ctx, kv.Setup, setupDistrict, func(*grant) bool { return true })
 }
 
-// AuthenticateSetup returns the operator's client for the holder of a set-up link, to read the catalogue and
-// try district files. It returns ErrUnauthenticated for an unknown or expired link, and once there is a district.
+// AuthenticateSetup checks the secret of a set-up link from [Access.NewSetupLink], and returns a client with the
+// operator's rights. The page that creates the first district uses the client to read the catalogue and to validate the
+// district's configuration.
+//
+// It returns ErrUnauthenticated if the link is unknown or has expired, or if a district already exists.
 func (a *Access) AuthenticateSetup(ctx context.Context, link string) (*engine.Client, error) {
 	_, err := a.loadGrant(ctx, kv.Setup, setupDistrict, hash(link))
 	if errors.Is(err, errs.ErrUnauthenticated) {
@@ -84,44 +91,50 @@ func errSetupLinkSpent() error {
 	}
 }
 
-// Setup is the creation of the first district.
+// Setup holds the input of [Access.SetUp], which creates the first district of a new installation.
 type Setup struct {
-	// Link is from [Access.NewSetupLink].
+	// Link is the secret that [Access.NewSetupLink] returned.
 	Link string
-	// Attempt is a random idempotency key of at least 16 bytes. A repeated set-up with the same key, as
-	// after a double click, returns the same invitation while that is unused.
+	// Attempt is an idempotency key: a random string of at least 16 bytes, chosen by the caller. If a request is
+	// repeated with the same key, as after a double click, SetUp returns the same invitation. That works until the
+	// invitation is used or expires.
 	Attempt string
-	// File describes the district of Administrator, who is recorded as its author.
+	// File is the configuration of the new district. Administrator is the district's first administrator, who is
+	// recorded as the file's author.
 	File          source.File
 	Administrator view.Identity
 }
 
-// SetUp creates the first district, which ends all set-up links. It returns the secret of an invitation for
-// the administrator. Of several different attempts at once, on any nodes, at most one succeeds; the others get
-// ErrConflict or ErrUnauthenticated. An invalid file is ErrInvalid, and leaves the link valid.
+// SetUp creates the first district of a new installation. The caller must have a set-up link from
+// [Access.NewSetupLink], and all such links are cancelled afterwards. SetUp returns the secret of an invitation, which
+// is a link for the district's administrator to set a password.
+//
+// If several people try to set up at once, on any servers, at most one succeeds. The others get ErrConflict or
+// ErrUnauthenticated. If setup.File is invalid, SetUp returns ErrInvalid and the set-up link remains valid.
 func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err error) {
-	// The attempt and the link together determine the invitation's secret. The link may have been logged, so the
-	// attempt must be too long to guess.
+	// The invitation's secret is derived from Link and Attempt. The link may have been logged, so Attempt must be too
+	// long to guess.
 	if len(setup.Attempt) < 16 {
 		return "", &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the id of the set-up attempt is missing or too short")}
 	}
 
-	// The second request of a double click waits here, and then finds the invitation of the first. With the lease alone
-	// it would get ErrConflict.
+	// Make the second request of a double click wait, so that it finds the invitation of the first request. With only
+	// the lease, it would get ErrConflict.
 	a.settingUp.Lock()
 	defer a.settingUp.Unlock()
 
-	// Go on even if the caller leaves. Nobody could sign in to a district that got no invitation.
+	// Continue even if the caller cancels, because nobody could sign in to a district that was created without an
+	// invitation.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), setupTimeout)
 	defer cancel()
 
-	// A repeated attempt is answered before its link is checked, because the first attempt has ended that link.
+	// Detect a repeated attempt before checking the link, because the first attempt has cancelled the link.
 	if earlier := a.SetupInvitation(ctx, setup.Link, setup.Attempt); earlier != "" {
 		return earlier, nil
 	}
 
-	// The link is checked twice: before the lease, so that a stranger gets none, and under it,
-	// because another node may just have finished.
+	// Check the link twice. The first check keeps strangers from taking the lease. The second is needed because another
+	// node may have finished a set-up in the meantime.
 	if _, err := a.AuthenticateSetup(ctx, setup.Link); err != nil {
 		return "", err
 	}
@@ -148,14 +161,18 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 		return "", err
 	}
 
-	_ = a.deleteSetupLinks(ctx) // they no longer work in any case
+	_ = a.deleteSetupLinks(ctx) // the links no longer work anyway, now that a district exists
 	return invitation, nil
 }
 
-// SetupInvitation returns the invitation that [Access.SetUp] has made for an attempt, or "" if there is none
-// or it has been used, has expired or cannot be read.
+// SetupInvitation returns the result of an earlier call of [Access.SetUp]: the secret with which the first
+// administrator sets a password. It lets a repeated request, as after a double click, get the same response. The
+// parameters are the Link and Attempt fields of that call's [Setup].
+//
+// It returns "" if there was no such call, or if the invitation has been used, has expired or cannot be read.
 func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) string {
-	titles, _ := a.engine.DistrictTitles(ctx) // none if it fails
+	// A finished set-up leaves exactly one district. On error, titles is empty.
+	titles, _ := a.engine.DistrictTitles(ctx)
 	if len(titles) != 1 {
 		return ""
 	}
@@ -168,17 +185,20 @@ func (a *Access) SetupInvitation(ctx context.Context, link, attempt string) stri
 	return secret
 }
 
-// setupRandom returns the random part of the first invitation's secret. It is derived from the link and the attempt,
-// so that a repeated attempt can compute a secret that is stored only as a hash.
+// setupRandom returns the bytes from which the secret of the first administrator's invitation is made. They are derived
+// from link and attempt so that a retried set-up can compute the same secret, of which the store has only a hash.
 func setupRandom(link, attempt string) [32]byte { return sha256.Sum256([]byte(link + " " + attempt)) }
 
-// leaseSetup keeps other nodes from finishing a set-up until release is called or the lease lapses. Each node writes
-// its lease before it reads the others', so of two at least one sees the other and gives way. The caller must call
-// release even after an error, because the lease may be stored by then and would block the next attempt.
+// leaseSetup takes a lease that keeps other nodes from creating the first district at the same time. The lease lasts
+// until release is called or setupLeaseLifetime has passed. It returns ErrConflict if another node has a lease. Each
+// node writes its own lease before reading the others, so at least one of two competing nodes sees the conflict.
+//
+// The caller must call release even after an error, because the lease may already be stored and would block the next
+// attempt.
 func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	own := grant{district: setupDistrict, name: rand.Text()}
 	release = func() {
-		_ = kv.SetupLease.Delete(ctx, a.items, setupDistrict, own.name) // if this fails, the lease lapses
+		_ = kv.SetupLease.Delete(ctx, a.items, setupDistrict, own.name) // if this fails, the lease expires by itself
 	}
 	saved, err := a.saveGrant(ctx, kv.SetupLease, own, setupLeaseLifetime)
 	if err != nil {
@@ -189,7 +209,7 @@ func (a *Access) leaseSetup(ctx context.Context) (release func(), err error) {
 	if err != nil {
 		return release, err
 	}
-	// An expired lease was left by a set-up that was killed or failed to release it, and must not block all later ones.
+	// Ignore expired leases, which are left by set-ups that were killed or failed to release them.
 	isRival := func(lease grant) bool { return lease.name != own.name && saved.Created.Before(lease.Expires) }
 	if slices.ContainsFunc(leases, isRival) {
 		return release, &errs.Error{

@@ -22,46 +22,49 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ErrTooManyAttempts is a kind of [errs.Error] that this package adds: too many attempts
-// failed recently. Retry after a minute.
+// ErrTooManyAttempts is the Kind of an [errs.Error] that reports a rate limit: too many attempts have failed recently.
+// Retry after a minute.
 var ErrTooManyAttempts = errors.New("too many attempts")
 
-// ErrUnapproved is the other kind: a token is valid, but its district accepts none until an administrator has approved
-// the database, which was restored or moved. Keep the token, and try again later.
+// ErrUnapproved is the Kind of an [errs.Error] that reports a suspended API token. After a database is restored or
+// relocated, a district accepts no tokens until an administrator approves the database. Keep the token, and try again
+// later.
 var ErrUnapproved = errors.New("awaiting approval")
 
-// Config configures an Access.
+// Config holds the settings for [New]. The zero value is valid.
 type Config struct {
 	// Session is the maximum length of a session. Zero means DefaultSession.
 	Session time.Duration
 	// Idle is the time without a request after which a session ends. Zero means DefaultIdle.
 	Idle time.Duration
-	// Log receives each failed sign-in, with the address and the officer. If it is nil, they are discarded.
+	// Log receives a record of each failed sign-in, with the client's address and the officer. If Log is nil, nothing
+	// is logged.
 	Log *slog.Logger
 }
 
-// Defaults of Config.
+// Default values for Config.Session and Config.Idle.
 const (
 	DefaultSession = 12 * time.Hour // a working day
 	DefaultIdle    = time.Hour
 )
 
-// Access authenticates officers. It is safe for concurrent use, and several may
-// share a store.
+// Access signs officers in, and checks their sessions and API tokens. Create one with [New]. It is safe for concurrent
+// use, and several Access values may share a store.
 type Access struct {
 	engine    *engine.Engine
 	host      *core.Engine
 	items     store.Items
 	config    Config
 	limiter   limiter
-	hashSlots chan struct{} // semaphore for concurrent password hashing
+	hashSlots chan struct{} // a semaphore that limits concurrent password hashing
 	settingUp sync.Mutex
-	usedNow   sync.Map // the codes that are being recorded as used, by itemKey
+	usedNow   sync.Map // a set of itemKey: the one-time codes that sign-ins are now recording as used
 
 	applicantsSwept atomic.Pointer[time.Time] // when the applicants' expired sessions were last deleted
 }
 
-// New returns an Access for the districts of e.
+// New returns an Access that authenticates the officers of all the districts in e. It returns ErrInvalid if a duration
+// in config is negative.
 func New(e *engine.Engine, config Config) (*Access, error) {
 	if config.Session < 0 || config.Idle < 0 {
 		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
@@ -80,7 +83,7 @@ func New(e *engine.Engine, config Config) (*Access, error) {
 	}, nil
 }
 
-// roster returns who serves in a district. It is zero for an unknown one.
+// roster returns the staff of a district. It returns the zero Roster if the district is unknown or "".
 func (a *Access) roster(ctx context.Context, district string) (Roster, error) {
 	if district == "" { // ReadOfficers would read every district
 		return Roster{}, nil
@@ -89,15 +92,18 @@ func (a *Access) roster(ctx context.Context, district string) (Roster, error) {
 	return all[district], err
 }
 
-// hasServedSince reports whether an officer has had a post without a break since a time.
+// hasServedSince reports whether an officer has been on a district's staff continuously from the given time until now.
 func (a *Access) hasServedSince(ctx context.Context, district, officer string, since time.Time) (bool, error) {
 	roster, err := a.roster(ctx, district)
 	return roster.HasServedSince(officer, since), err
 }
 
-// lineageDistricts returns the lineage of a district: first its current district, then the districts that the current
-// one continues. Grants from before a merger stay under the district that issued them. An unknown district, or "", is
-// returned alone.
+// lineageDistricts returns the IDs of all districts that are joined to the given district by mergers. The district that
+// is active today comes first. For example, if A and B were merged into C, the result for any of the three is C
+// followed by A and B. For an unknown district, or "", the result contains only that ID.
+//
+// Callers need the whole list because tokens and sessions from before a merger remain stored under the district that
+// issued them.
 func (a *Access) lineageDistricts(ctx context.Context, district string) ([]string, error) {
 	roster, err := a.roster(ctx, district)
 	if err != nil {
@@ -121,14 +127,21 @@ func errUnauthenticated() error {
 	}
 }
 
-// FindByLogin returns the officer to whom a district file gives a login, or else the one without a login whose id
-// is that e-mail address. A plain id does not count, because an identity provider may give that name to a stranger.
-// An empty district searches all. It returns ErrUnauthenticated unless exactly one officer matches.
+// FindByLogin returns the officer who has the given login. Use it for a user whom an external identity provider has
+// authenticated. If district is "", all districts are searched. It returns ErrUnauthenticated if no single officer
+// matches.
+//
+// An officer who has no login is matched by ID, but only if the ID is an e-mail address. A plain ID such as "alice" is
+// not matched, because the identity provider may have given that name to a stranger.
 func (a *Access) FindByLogin(ctx context.Context, district, login string) (view.Identity, error) {
 	return a.findByLogin(ctx, district, login, strings.Contains(login, "@"))
 }
 
-// findByLogin is FindByLogin. mayBeID says whether an id counts.
+// findByLogin returns the officer who has the given login. It searches one district, or all districts if district is
+// "". It returns ErrUnauthenticated unless exactly one officer matches.
+//
+// An officer may have an ID but no login. If mayBeID is true and the search by login fails, findByLogin searches the
+// IDs of such officers instead.
 func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeID bool) (view.Identity, error) {
 	districtsByLogin := []string{district}
 	districtsByID := []string{district}
@@ -149,7 +162,8 @@ func (a *Access) findByLogin(ctx context.Context, district, login string, mayBeI
 	return who, err
 }
 
-// findOfficer returns the only officer who serves in one of the districts and matches, or ErrUnauthenticated.
+// findOfficer searches the current staff of the given districts for the one officer for whom match returns true. It
+// returns ErrUnauthenticated if no officer or more than one officer matches.
 func (a *Access) findOfficer(
 	ctx context.Context, districts []string, match func(id string, person organisation.Person) bool,
 ) (view.Identity, error) {
@@ -160,7 +174,8 @@ func (a *Access) findOfficer(
 			return view.Identity{}, err
 		}
 
-		// An unknown district has no organisation. The officers of a continued district sign in to the continuing one.
+		// Skip unknown districts, and districts that were merged into another. The officers of a merged district sign
+		// in to its successor.
 		if roster.Organisation == nil || roster.Organisation.ContinuedBy() != "" {
 			continue
 		}
@@ -181,8 +196,10 @@ func (a *Access) findOfficer(
 	return found, nil
 }
 
-// BeginRequest returns the context for one HTTP request. Sign the caller in under it, and pass it to every call of
-// their client. These calls then read each district's register at most once a second, instead of once each.
+// BeginRequest returns the context to use for one HTTP request. Authenticate the caller with this context, and pass it
+// to every engine call that the request makes. The calls then share a cache, so each district's configuration log is
+// read at most once a second and not once per call.
 //
-// If a restore or a failover has begun an epoch since that sign-in, commands fail with [errs.ErrUnavailable].
+// If a restore or a failover ends all sessions after the caller was authenticated, the request's commands fail with
+// [errs.ErrUnavailable].
 func BeginRequest(ctx context.Context) context.Context { return directory.WithConfigLogCache(ctx) }

@@ -20,8 +20,8 @@ const (
 	maxPasswordBytes = 1000
 )
 
-// checkStrength requires a password of valid length that has at least five distinct characters
-// and is not common. It has no rules about character classes.
+// checkStrength returns ErrInvalid if a new password is too short, is too long, has fewer than five distinct
+// characters, or is a common password. It does not require digits, capitals or symbols.
 func checkStrength(password string) error {
 	distinct := map[rune]bool{}
 	for _, r := range password {
@@ -41,10 +41,14 @@ func checkStrength(password string) error {
 	return &errs.Error{Kind: errs.ErrInvalid, Message: diag, Hint: i18n.T("choose a password made of a few unrelated words")}
 }
 
-// isCommon reports whether the letters of a password are no more than two common passwords or
-// rows of keys. So a password without letters, such as an identity number, is common too.
+// isCommon reports whether a password is too easy to guess. It ignores digits and symbols, and tests whether the
+// remaining letters consist of at most two common passwords or keyboard sequences. It also tries reading symbols as the
+// letters that they resemble.
+//
+// For example, "password2026", "p@ssw0rd" and "qwertyadmin" are all common. So is any password without letters, such as
+// an identity number.
 func isCommon(password string) bool {
-	// Digits and signs at either end are taken as additions, and those in between as lookalikes of letters.
+	// Drop the digits and symbols at either end, and read those in the middle as letters.
 	trimmed := strings.TrimFunc(password, func(r rune) bool { return !unicode.IsLetter(r) })
 	respelt := lookalikes.Replace(trimmed)
 
@@ -58,7 +62,7 @@ func isCommon(password string) bool {
 	return false
 }
 
-// lookalikes reads "p@ssw0rd" as "password".
+// lookalikes replaces digits and symbols with the letters that they resemble, so that "p@ssw0rd" becomes "password".
 var lookalikes = strings.NewReplacer(
 	"@", "a", "4", "a",
 	"3", "e",
@@ -68,12 +72,14 @@ var lookalikes = strings.NewReplacer(
 	"7", "t",
 )
 
-// lettersOf returns the letters of a text, in lower case and without diacritics.
+// lettersOf returns only the letters of s, in lower case and without diacritics. For example, "Mật khẩu 123" becomes
+// "matkhau".
 func lettersOf(s string) string {
 	return strings.Join(strings.FieldsFunc(i18n.Fold(s), unicode.IsDigit), "")
 }
 
-// isCommonWord reports whether letters are a common password or part of a row of keys, which "" always is.
+// isCommonWord reports whether a string of letters is a common password, or a run of the alphabet or the keyboard such
+// as "qwert". It also returns true for "", so that a caller that splits a password in two can leave one half empty.
 func isCommonWord(letters string) bool {
 	readCommonWordsOnce.Do(readCommonWords)
 	if commonWords[letters] {
@@ -84,8 +90,8 @@ func isCommonWord(letters string) bool {
 
 var keyRows = []string{"abcdefghijklmnopqrstuvwxyz", "qwertyuiopasdfghjklzxcvbnm", "qazwsxedcrfvtgbyhnujmikolp"}
 
-// commonWords are the letters of the 7,000 most common passwords, and of some that are common here. They are read on
-// first use, because most runs of the program check no password.
+// commonWords is the set of the 7,000 most common passwords, plus some that are common in Viet Nam, each reduced to its
+// letters. It is loaded on first use, because most runs of the program check no password.
 var (
 	commonWords         map[string]bool
 	readCommonWordsOnce sync.Once

@@ -2,5 +2,6 @@
 
 package testenv
 
-// Full reports whether the tests were built with the tag "full". Without it, a long test is skipped or tries a sample.
+// Full reports whether the tests were built with the build tag "full". Without that tag, slow tests are skipped or
+// check only a sample of their inputs.
 const Full = false

@@ -1,8 +1,8 @@
-// Package testenv tells motcua's own tests which run they are part of, finds what they need on the machine, and puts a
-// deadline on their waits. It is public only because the tests of every top-level folder use it.
+// Package testenv provides helpers for motcua's own tests. They skip slow tests, find programs and files on the
+// machine, and wait with a timeout. The package is public only because tests in every top-level folder use it.
 //
-// The everyday run is "go test ./...", and needs only Go. The build tag "full", which "./test.sh all" sets, adds the
-// tests that need a server, a browser, another program or much time.
+// By default, "go test ./..." runs the tests that need nothing but Go. The build tag "full", which "./test.sh all"
+// sets, adds the tests that need a server, a browser, another program or a long time.
 //
 // The API of this package may change in any release.
 package testenv
@@ -18,7 +18,8 @@ import (
 	"testing"
 )
 
-// NeedFull skips the test in the everyday run.
+// NeedFull skips the test unless it was built with the build tag "full". Call it in tests that are slow or need more
+// than Go.
 func NeedFull(t testing.TB) {
 	t.Helper()
 	if !Full {
@@ -26,7 +27,8 @@ func NeedFull(t testing.TB) {
 	}
 }
 
-// Program returns the path of a program on the PATH. It skips the test if there is none, and in the everyday run.
+// Program returns the path of an external program that the test needs. It skips the test if the program is not on the
+// PATH, or if the test was built without the build tag "full".
 func Program(t testing.TB, name string) string {
 	t.Helper()
 	NeedFull(t)
@@ -38,10 +40,11 @@ func Program(t testing.TB, name string) string {
 	return path
 }
 
-// startFolder is read before any test can change the working directory. Root reports a failure.
+// startFolder is the working directory before any test can change it. An error is ignored here, and makes Root fail.
 var startFolder, _ = os.Getwd()
 
-// Root returns the absolute path of the folder with go.mod. It fails the test if there is none above its package.
+// Root returns the absolute path of the module's root, which is the nearest folder with a go.mod at or above the
+// package under test. It fails the test if there is no such folder.
 func Root(t testing.TB) string {
 	t.Helper()
 	for folder := startFolder; ; folder = filepath.Dir(folder) {
@@ -54,9 +57,9 @@ func Root(t testing.TB) string {
 	}
 }
 
-// Shared returns the path of a real document or of a folder of them, such as "definitions/annexes". Real documents are
-// kept outside the repository, in the folder whose absolute path is in MOTCUA_SHARED. Shared skips the test if that
-// variable is not set, and fails the test if the document is missing.
+// Shared returns the path of a file or folder of real sample documents, such as "definitions/annexes". These documents
+// are kept outside the repository, in the folder whose absolute path is in the environment variable MOTCUA_SHARED.
+// Shared skips the test if that variable is not set, and fails the test if the file is missing.
 //
 // The test's name must begin with TestSample, because "./test.sh samples" selects the tests by that prefix.
 func Shared(t testing.TB, name string) string {
@@ -77,8 +80,9 @@ func Shared(t testing.TB, name string) string {
 	return path
 }
 
-// ClearSettings removes the developer's settings and language from the environment, and keeps the tests' own variables.
-// Call it from TestMain if the tests start the program, which would otherwise write to the database in MOTCUA_DB.
+// ClearSettings removes the developer's motcua settings and locale from the environment, but keeps the variables that
+// configure the tests. Call it from TestMain if the tests start the motcua program, which would otherwise write to the
+// developer's database in MOTCUA_DB.
 func ClearSettings() {
 	setting := regexp.MustCompile(`^(MOTCUA_|LC_|LANG)`)
 	forTests := regexp.MustCompile(`^MOTCUA_(TEST_|SHARED$|SCRIPTS$|CRASH_ROUNDS$)`)
@@ -89,12 +93,15 @@ func ClearSettings() {
 		}
 	}
 
-	os.Setenv("LANG", "C.UTF-8") // it names no language, and lets other tools read Vietnamese
+	os.Setenv("LANG", "C.UTF-8") // selects no language, but lets other tools handle Vietnamese text
 }
 
-// FixProperties gives the property tests of a package the same random cases on every run: so many in the everyday run,
-// and 40 in the full one. Call it from init. The flags and variables of pgregory.net/rapid prevail, so RAPID_SEED=0
-// draws new cases. FixProperties panics if the test program does not link rapid.
+// FixProperties makes a package's property-based tests deterministic, by fixing the seed of pgregory.net/rapid. The
+// cases parameter is the number of random inputs to try for each property. With the build tag "full", that number is
+// always 40. Call FixProperties from init. It panics if the test binary does not import rapid.
+//
+// The flags and environment variables of rapid take precedence. For example, RAPID_SEED=0 chooses a new seed on every
+// run.
 func FixProperties(cases int) {
 	if Full {
 		cases = 40
@@ -103,6 +110,8 @@ func FixProperties(cases int) {
 	setDefault("rapid.checks", "RAPID_CHECKS", cases)
 }
 
+// setDefault sets a command-line flag of the test binary. It does nothing if the named environment variable is set, so
+// that a developer can choose another value. It panics if the flag does not exist.
 func setDefault(flagName, variable string, value int) {
 	if os.Getenv(variable) != "" {
 		return

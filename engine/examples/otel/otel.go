@@ -1,5 +1,5 @@
-// Package otel is an example: it reports the engine's commands and deliveries to OpenTelemetry. Copy it into
-// your program. It is a module of its own, so that motcua does not depend on OpenTelemetry.
+// Package otel is an example of how to export the engine's commands and event deliveries to OpenTelemetry, as traces
+// and metrics. Copy it into your program. It is a separate module, so that motcua does not depend on OpenTelemetry.
 //
 //	observe, err := Observer(otel.GetTracerProvider(), otel.GetMeterProvider())
 //	eng, err := engine.Open(ctx, engine.Config{Store: s, Observe: observe})
@@ -21,8 +21,9 @@ import (
 
 const scope = "github.com/motcua/motcua/engine"
 
-// Observer returns a function for engine.Config.Observe. It records a span for each command and delivery,
-// under the span of the observation's context, if any, and a histogram of their durations.
+// Observer returns a function to use as engine.Config.Observe. For each command and each event delivery, the function
+// records a span, and adds the duration to a histogram. If the operation's context already has a span, the new span is
+// its child.
 func Observer(traces trace.TracerProvider, metrics metric.MeterProvider) (func(engine.Observation), error) {
 	tracer := traces.Tracer(scope)
 	durations, err := metrics.Meter(scope).Float64Histogram("motcua.duration",
@@ -34,7 +35,7 @@ func Observer(traces trace.TracerProvider, metrics metric.MeterProvider) (func(e
 	}
 
 	return func(o engine.Observation) {
-		// The histogram gets only attributes with few values, since each combination is a series of its own.
+		// Give the histogram only low-cardinality attributes, because each combination of values creates a time series.
 		result := resultOf(o.Err)
 		labels := []attribute.KeyValue{
 			attribute.String("motcua.kind", string(o.Kind)),
@@ -42,7 +43,7 @@ func Observer(traces trace.TracerProvider, metrics metric.MeterProvider) (func(e
 		}
 		durations.Record(o.Context, o.Duration.Seconds(), metric.WithAttributes(labels...))
 
-		// The work is already over, so the span is given its start and its end.
+		// The operation has already finished, so set the span's start and end times explicitly.
 		_, span := tracer.Start(o.Context, "motcua "+string(o.Kind),
 			trace.WithTimestamp(o.Start),
 			trace.WithAttributes(labels...),
@@ -55,13 +56,14 @@ func Observer(traces trace.TracerProvider, metrics metric.MeterProvider) (func(e
 			),
 		)
 		if result == "failed" {
-			span.SetStatus(codes.Error, "") // the error's text may quote personal values
+			span.SetStatus(codes.Error, "") // omit the error's text, which may contain personal data
 		}
 		span.End(trace.WithTimestamp(o.Start.Add(o.Duration)))
 	}, nil
 }
 
-// resultOf tells a refusal, which is the procedure at work, from a failure.
+// resultOf classifies the result of an operation as "ok", "refused" or "failed". A command that breaks a rule or
+// conflicts with another command is only "refused", because that is normal behaviour and not a malfunction.
 func resultOf(err error) string {
 	switch {
 	case err == nil:

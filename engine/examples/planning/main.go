@@ -1,6 +1,6 @@
-// Planning is the service that cmd/motcua/docs/go.md quotes: householder planning applications in an
-// English borough. It files one application and works until it is interrupted. It keeps its cases in
-// planning.db, or in the PostgreSQL database that DATABASE_URL names.
+// Planning is an example service that handles householder planning applications for an English borough. The guide
+// cmd/motcua/docs/go.md quotes its code. The service submits one application, and then runs until it is interrupted. It
+// stores its cases in planning.db, or in PostgreSQL if DATABASE_URL is set.
 //
 //	go run ./engine/examples/planning
 package main
@@ -30,7 +30,8 @@ func main() {
 	}
 }
 
-// run opens the PostgreSQL store at url, or an SQLite file if url is empty, and serves until ctx ends.
+// run opens the PostgreSQL database at url, or an SQLite file if url is empty, and runs the service until ctx is
+// cancelled.
 func run(ctx context.Context, url string, c council) error {
 	if url == "" {
 		db, err := sqlite.Open(ctx, sqlite.Config{Path: "planning.db", Mode: sqlite.Create})
@@ -40,7 +41,7 @@ func run(ctx context.Context, url string, c council) error {
 		return errors.Join(serve(ctx, db, c), db.Close())
 	}
 
-	pool, err := sql.Open("postgres", url) // the pool that the program has anyway
+	pool, err := sql.Open("postgres", url) // a real program would reuse its existing connection pool
 	if err != nil {
 		return err
 	}
@@ -53,7 +54,8 @@ func run(ctx context.Context, url string, c council) error {
 	return errors.Join(serve(ctx, db, c), db.Close())
 }
 
-// serve starts the service, files one application, and works until ctx ends.
+// serve starts the service, submits one sample application, and runs the engine's background work until ctx is
+// cancelled.
 func serve(ctx context.Context, db store.Store, c council) error {
 	s, err := start(ctx, db, c)
 	if err != nil {
@@ -67,7 +69,8 @@ func serve(ctx context.Context, db store.Store, c council) error {
 
 var demoForm = map[string]any{"subject": "Rear extension", "site": "1 High St", "name": "Jill Archer"}
 
-// demoCouncil stands in for the systems of a council.
+// demoCouncil returns fake versions of a council's other systems: a list of staff, a land registry, and a notifier that
+// prints its messages.
 func demoCouncil() council {
 	return council{
 		users: []user{

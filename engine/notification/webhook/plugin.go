@@ -8,14 +8,15 @@ import (
 	"github.com/motcua/motcua/engine/internal/plugin"
 )
 
-// Plugin makes an engine post to webhooks. Add it to the Plugins of [engine.Config]. It is immutable, so several
-// engines may share one.
+// Plugin makes an engine post journal entries to webhooks. Create it with [New], and add it to the Plugins field of
+// [engine.Config]. A Plugin is immutable, so several engines may share one.
 type Plugin struct{ config Config }
 
 // New returns a plugin with the given configuration.
 func New(config Config) *Plugin { return &Plugin{config} }
 
-// Attach implements [engine.Plugin]. It writes nothing, and never fails.
+// Attach implements [engine.Plugin]. If the plugin has a [Sender], Attach sets up the engine to post to the stored
+// webhooks. It writes nothing to the store, and always returns nil.
 func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	if p.config.Sender != nil {
 		poster := &poster{core.Unwrap(e), p.config.Sender}
@@ -24,20 +25,23 @@ func (p *Plugin) Attach(_ context.Context, e *engine.Engine) error {
 	return nil
 }
 
-// Config configures the plugin.
+// Config configures the webhook [Plugin].
 type Config struct {
-	// Sender posts to the webhooks of all districts. If it is nil, this engine posts nothing, and leaves that to other
-	// engines on the same store.
+	// Sender posts to the webhooks of all districts. If it is nil, this engine leaves the posting to other engines on
+	// the same store.
 	Sender Sender
 }
 
-// Sender posts to webhooks. It must be safe for concurrent use. Package adapters/httppost has an implementation.
+// Sender makes the HTTP requests to webhooks. It must be safe for concurrent use. Package adapters/httppost provides an
+// implementation.
 type Sender interface {
-	// Check returns an error if the Sender will refuse an address, as far as it can tell without connecting.
-	// [Client.Add] and [Client.Change] call it.
+	// Check returns an error if the Sender can tell, without connecting, that it would refuse to post to url.
+	// [Client.Add] and [Client.Change] call Check to validate a new URL.
 	Check(url string) error
-	// Send signs a JSON body with the secret, and makes one attempt to post it. id is the same in every attempt for an
-	// event. ctx ends after the engine's HandlerTimeout. The error has the effect that [engine.Engine.On] describes, and
-	// is stored, logged and shown to administrators.
+	// Send signs a JSON body with secret, and makes one attempt to post it to url. The id parameter identifies the
+	// event, and is the same in every attempt. The context is cancelled after the engine's HandlerTimeout.
+	//
+	// An error has the same effect as an error from a handler; see [engine.Engine.On]. The error is stored, logged and
+	// shown to administrators.
 	Send(ctx context.Context, url, secret, id string, body []byte) error
 }

@@ -8,27 +8,29 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
-// subscriptionPrefix begins the name of a webhook's subscription. The webhook's id follows.
+// subscriptionPrefix, followed by a webhook's id, is the name of the subscription that delivers entries to that
+// webhook.
 const subscriptionPrefix = "webhook:"
 
-// storedWebhook is a webhook as the table kv.Webhook holds it. Only its URL and Secret can change. The exported fields
-// are the item's value, and id and district are its key.
+// storedWebhook is a webhook as stored in the table kv.Webhook. The fields district and id form the key, and the
+// exported fields form the JSON value. Only URL and Secret can change after the webhook is added.
 type storedWebhook struct {
 	id, district string
 
 	URL, Secret string
 	Procedures  []string `json:",omitempty"`
 	Added       time.Time
-	// Logs are the logs of the district and its predecessors when the webhook was added. A later merger does not extend
-	// them, because the administrators of the other districts never chose this webhook.
+	// Logs names the districts whose entries the webhook receives: its own district, and any that had merged into it
+	// when the webhook was added. A later merger does not extend the list, because the administrators of the other
+	// districts never chose this webhook.
 	Logs []string
 }
 
-// subscription returns the name of the webhook's subscription.
+// subscription returns the name of the subscription that delivers entries to the webhook.
 func (w *storedWebhook) subscription() string { return subscriptionPrefix + w.id }
 
-// storedWebhooks returns the webhooks that a district has added, or those of all districts for "". Like
-// [districts.Service.Items], it may return some webhooks together with an error.
+// storedWebhooks reads the webhooks that a district has added. If district is "", it reads the webhooks of all
+// districts. If some districts cannot be read, it may return a partial list together with an error.
 func storedWebhooks(ctx context.Context, from *snapshot.Source, district string) (all []storedWebhook, err error) {
 	items, itemsErr := from.Districts.Items(ctx, kv.Webhook, district)
 	for _, item := range items {

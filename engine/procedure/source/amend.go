@@ -11,54 +11,68 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// UnnamedDecision stands in the legal basis of an imported table until its decision is named.
+// UnnamedDecision is the placeholder legal basis of a procedure that was imported without the number of the official
+// decision that published it. The text means "Internal process, decision number not yet recorded".
 //
 //i18n:keep stored
 const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
 
-// Amendment is the result of [Amend].
+// Amendment is the result of updating a published procedure file with data that was imported from an official table. It
+// is returned by [Amend] and [Details.Apply].
 type Amendment struct {
-	// File is the new version.
+	// File is the YAML text of the new version.
 	File []byte
-	// IsChanged reports whether the annex has changed, or File differs from the published file. The version, the legal
-	// sources and the key annex do not count.
+	// IsChanged reports whether the procedure needs a new version, because its content or the imported table of steps
+	// has changed. The name, the version number, the legal sources and the file's raw copy of the table do not count as
+	// content.
 	IsChanged bool
-	// Lost names what was written by hand in the published file and is not in File, and the waits that the annex
-	// removes.
+	// Lost tells the user which manual edits the update has discarded. It also lists any waiting steps that the update
+	// has removed, such as a wait for the applicant.
 	Lost []i18n.Text
-	// Steps says what each step of the draft has become in File, under its name in the draft. It lacks a step that was
-	// removed by hand.
+	// Steps maps the name of each imported step to the corresponding step in File. A step is absent if somebody had
+	// deleted it by hand, and the update did not restore it.
 	Steps map[string]AmendedStep
 }
 
-// AmendedStep is a step of an amended file. Each field but Name holds the key of that name, or is zero without it.
+// AmendedStep describes one step of a procedure file after [Amend] has updated the file from an official table of
+// steps. Every field except Name holds the value of the step's YAML key of the same name. An absent key gives the zero
+// value.
 type AmendedStep struct {
-	// Name is the name of the step.
+	// Name is the step's name in the updated file.
 	Name string
-	// Written, Owner and At say who acts.
+	// Written says who acts, in the table's own words. Owner is the responsible role. At is set if an outside office
+	// does the step, and names that office.
 	Written, Owner, At string
-	// WaitsFor and Within say what the step waits for, and how long it may take.
+	// WaitsFor says what the step waits for, such as the applicant. Within is the step's time limit.
 	WaitsFor, Within string
 	// Issues is the name of the document that the step issues.
 	Issues string
-	// Decides means that the step decides the case.
+	// Decides is true for the step in which the case is decided.
 	Decides bool
 }
 
-// Amend makes the given version of a published file by a three-way merge. base is what the rows of the former annex
-// build, and draft is what those of the new one build. A key in which the two differ gets the draft's value. The other
-// keys stay as they are published, with their comments, so an edit by hand stays unless the annex changes the same key
-// or drops what the edit refers to. The name of the procedure and its legal sources are not merged: see [amendLegal].
-// The legal decision, its dates and the key annex always come from the draft.
+// Amend updates a procedure file from a new annex, while preserving manual edits. An annex is the official table that
+// lists a procedure's steps. The result gets the specified version number. Amend performs a three-way merge of these
+// YAML files:
 //
-// A step that survives keeps its published name, so that open cases can migrate. No new step but the hand-over gets the
-// name of a dropped one.
+//   - published is the current file, which may have been edited by hand;
+//   - base is the file generated from the previous annex;
+//   - draft is the file generated from the new annex.
 //
-// base is nil for a file that was not built from an annex. The draft then wins in most of the keys that it has (see
-// [assumeBase]), and the steps that it lacks are dropped. A file in the long form loses all its steps and rules, but
-// keeps the documents and fields that its opening asks for.
+// If base and draft differ in a key, the key gets the draft's value. Other keys keep their published values and
+// comments. A manual edit is therefore lost only if the annex changes the same key, or removes something that the edit
+// refers to. The legal decision, its dates and the file's copy of the annex always come from the draft.
 //
-// If the published file cannot be read, or the draft is not a short file, File is the draft, and Steps is nil.
+// The procedure and its surviving steps keep their published names, so that open cases can migrate to the new version.
+// A new step does not reuse a removed step's name. Only the step that hands over the result does, because it is
+// recognised by the name "collect".
+//
+// Pass a nil base if the published file was written by hand. The draft then overrides most of the keys that it has, and
+// steps that it lacks are removed. If the published file is an explicit state machine instead of a list of steps, all
+// its states and rules are discarded. The documents and fields for opening a case are kept.
+//
+// If the published file cannot be parsed, or the draft is not a list of steps, Amend returns the draft unchanged, with
+// nil Steps.
 func Amend(published, base, draft []byte, version int) Amendment {
 	publishedReader, file := parseYAML("", published)
 	draftReader, next := parseYAML("", draft)
@@ -66,37 +80,38 @@ func Amend(published, base, draft []byte, version int) Amendment {
 		return Amendment{File: draft, IsChanged: true}
 	}
 
-	// Comments are attached to nodes, so each follows its key into the merged file.
+	// Attach the comments to nodes, so that each comment follows its key into the merged file.
 	notes := commentsOf(file, publishedReader.lines)
 	draftNotes := commentsOf(next, draftReader.lines)
-	delete(draftNotes.above, nil) // the end of the file has no node of its own, and keeps the published comments
+	delete(draftNotes.above, nil) // nil stands for the end of the file, which keeps the published comments
 	maps.Copy(notes.above, draftNotes.above)
 	maps.Copy(notes.after, draftNotes.after)
 
 	var merge merger
 	before := substanceOf(file)
 	_, former := parseYAML("", base)
-	if !hasTable(file) { // the long form, or a malformed short file
+	if !hasTable(file) { // the file is in the long form, or is malformed
 		file = keepOpening(file)
 		former = nil
 		merge.lose(i18n.T("all steps and rules of the version that was written by hand, including any step for payment and any rule on who may file"))
 	}
 
-	// Without a list of needs, the opening would require what the draft adds as optional.
+	// Without the key "needs", opening a case requires every item that no step asks for. Write that list out, because
+	// otherwise the draft's new optional items would become required.
 	for _, need := range next.get("needs").texts() {
 		if name, isOptional := strings.CutSuffix(need, "?"); isOptional && !declares(file, name) {
 			spellOutNeeds(file, published)
 		}
 	}
 
-	draftNames := keysOf(next.get("steps")) // before the steps are renamed
+	draftNames := keysOf(next.get("steps")) // save the names before the steps are renamed
 	isRestated := false
 	if hasTable(former) {
 		nameAsPublished(former, next, file)
-		// An annex that now says what was edited by hand leaves the file as it is. It still needs a new version, or the
-		// next amendment would be compared with rows that are out of date.
+		// The new annex may make the same change as an earlier manual edit, so that the merge changes nothing. A new
+		// version is still needed, because otherwise the next amendment would use an outdated base.
 		isRestated = substanceOf(former) != substanceOf(next)
-	} else { // there is no base, or none that can be used
+	} else { // the base is missing or unusable
 		nameAsPublished(nil, next, file)
 		former = assumeBase(file, next)
 		merge.isBaseAssumed = true
@@ -112,13 +127,15 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	}
 }
 
-// amendedSteps returns [Amendment.Steps]. steps are those of the merged file. The two lists name the steps of the
-// draft, in the same order, before and after [nameAsPublished] has renamed them.
+// amendedSteps builds [Amendment.Steps], which tells the caller what became of each imported step. The steps parameter
+// is the YAML map of steps in the updated procedure file.
+//
+// The merge may have renamed imported steps. The step that was imported as draftNames[i] is now called names[i].
 func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedStep {
 	amended := map[string]AmendedStep{}
 	for i, name := range names {
 		step := steps.get(name)
-		if step == nil { // it was removed by hand, and the merge has left it out
+		if step == nil { // the step was deleted by hand, and the merge left it out
 			continue
 		}
 
@@ -136,36 +153,47 @@ func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedSte
 	return amended
 }
 
-// hasTable reports whether a tree, which may be nil, is a short file with steps that can be merged by key.
+// hasTable reports whether root is a well-formed procedure file in the short form, which lists steps instead of states.
+// Only such files can be merged step by step. It returns false for nil.
 func hasTable(root *node) bool { return root != nil && fitsTable(root) && root.hasKey("steps") }
 
-// editionKeys are the top-level keys that tell one edition of a procedure from another. They are not merged, and a
-// difference in them is no change of the procedure.
+// editionKeys are the top-level keys that identify a version of a procedure and its sources, as opposed to its content.
+// [Amend] excludes these keys from the normal merge, and ignores them when it decides whether the procedure has
+// changed.
 var editionKeys = []string{"procedure", "version", "legal", annexKey}
 
-// substanceOf returns a file on one line, without its [editionKeys].
+// substanceOf serialises a procedure file for comparison with another version. The result is a single line. It omits
+// the [editionKeys], such as the version number, so that it changes only if the procedure's content changes.
 func substanceOf(root *node) string {
 	isOfEdition := func(p pair) bool { return slices.Contains(editionKeys, p.key.text) }
 	rest := &node{kind: mapNode, pairs: slices.DeleteFunc(slices.Clone(root.pairs), isOfEdition)}
 	return rest.inline()
 }
 
-// assumeBase returns a base for a published file that has none. Nothing tells what was edited by hand there. So the
-// base has the file's own values in the keys that the draft states, which lets the draft replace them, and it lacks the
-// other keys, which therefore stay. The steps of the draft must have their published names.
+// assumeBase invents a base for the three-way merge in [Amend], for use when the procedure has no previous import. The
+// file parameter is the published procedure file, and draft is the newly imported file.
+//
+// The merge lets the draft override a published value that equals the base, and treats other values as manual edits. So
+// the result copies the published values of the keys that the draft also has. It omits most other keys, which the merge
+// then preserves.
+//
+// Call [nameAsPublished] first, so that corresponding steps have the same names.
 func assumeBase(file, draft *node) *node {
 	base := statedIn(file, draft)
 
-	// The file may have more codes than the annex, or a province's suffix. That is no reason to replace them.
+	// The file may have extra national procedure codes, or codes with a province's suffix. If its codes include the
+	// draft's, make the base equal the draft, so that the merge sees no change and keeps them.
 	if containsCodes(file.get("code").String(), draft.get("code").texts()) {
 		base.put("code", draft.get("code"))
 	}
-	// An annex only adds to what the opening asks for.
+	// The draft may add inputs for opening a case, but must not remove or replace any. So give the base no "needs" list
+	// from which the draft could drop items, and make its fields equal the draft's.
 	base.put("needs", nil)
 	for _, field := range base.get("data").entries() {
 		base.get("data").put(field.key.text, draft.get("data").get(field.key.text))
 	}
-	// What was unverified concerns the decision that the annex replaces.
+	// Copy the legal section, so that amendLegal drops the "unverified" notes. They concern the decision that is being
+	// replaced.
 	base.put("legal", file.get("legal"))
 
 	steps := &node{kind: mapNode}
@@ -176,44 +204,53 @@ func assumeBase(file, draft *node) *node {
 	return base
 }
 
-// assumeRow is [assumeBase] for one step. row is the step of the draft that continues it, or nil.
+// assumeRow invents the base for one step in a three-way merge, for use when the procedure has no previous import; see
+// [assumeBase]. The step parameter is the published step. The row parameter is the newly imported version of that step,
+// or nil if the import removes it.
+//
+// The result is a copy of some of the step's keys. The merge may replace or remove those keys silently. It treats the
+// other keys as manual edits, and warns if it discards them.
 func assumeRow(step, row *node) *node {
 	base := statedIn(step, row)
 
-	// These keys describe the row itself, so they must not outlive it even if the draft has no value for them.
+	// These keys come from the imported table, so let the merge remove them if the new row has no value for them.
 	for _, key := range []string{"duty", "written", "owner", "at", "waits_for"} {
 		base.put(key, step.get(key))
 	}
-	// A title sums up the duty, so it must not outlive that either.
+	// The title summarises the duty, so let the merge remove the title if the duty changes.
 	if row == nil || !isSameText(step, row, "duty") {
 		base.put("title", step.get("title"))
 	}
-	// The step will be dropped, and the keys that its base lacks are then reported as lost edits. Its time is a cell of
-	// the row like those above, and needs no report.
+	// The step will be removed, and keys that are missing from its base will be reported as lost edits. The time limit
+	// comes from the imported table, so it needs no report.
 	if row == nil {
 		base.put("within", step.get("within"))
 		return base
 	}
 
-	// A row that states its time also says whether the total counts it.
+	// The key "pauses" says whether the step's time counts towards the total. If the import sets the time limit, it
+	// sets that too.
 	if row.hasKey("within") {
 		base.put("pauses", step.get("pauses"))
 	}
 
-	// Without the key in the base, replacing a separation of duties that was written by hand is reported.
+	// The key "written" quotes the imported table's text for who does the step. Assume that a step without that key was
+	// made by hand. Leave its separation of duties (not_by) out of the base, so that replacing it is reported.
 	if !step.hasKey("written") {
 		base.put("not_by", nil)
 	}
 
-	// If the annex names the same actor as before, another owner was probably a correction. Without the key in the
-	// base, replacing it is reported. Two steps that both lack the key written would compare as equal, but name nobody.
+	// If the table names the same actor as before, a different owner was probably a manual correction. Leave the owner
+	// out of the base, so that replacing it is reported. Test hasKey first, because two missing values would compare as
+	// equal.
 	if step.hasKey("written") && isSameText(step, row, "written") {
 		base.put("owner", nil)
 	}
 	return base
 }
 
-// statedIn returns a copy of a map with only those keys, at any depth, that the draft has too.
+// statedIn returns a copy of a YAML map from the published file, with only those keys that the draft's map also has.
+// Nested maps are filtered recursively.
 func statedIn(published, draft *node) *node {
 	stated := &node{kind: mapNode}
 	for _, entry := range published.pairs {
@@ -229,7 +266,8 @@ func statedIn(published, draft *node) *node {
 	return stated
 }
 
-// containsCodes reports whether each of the codes occurs in text.
+// containsCodes reports whether text contains each of the given official procedure codes as a substring. For example,
+// "1.000001.H05, 1.000002" contains the code "1.000001".
 func containsCodes(text string, codes []string) bool {
 	for _, code := range codes {
 		if !strings.Contains(text, code) {
@@ -239,8 +277,11 @@ func containsCodes(text string, codes []string) bool {
 	return true
 }
 
-// keepOpening returns the beginning of a short file, made of the heading of another and what its opening needs. That
-// other file is in the long form, or is a malformed short one.
+// keepOpening strips a procedure file down to the parts that survive when all its steps are replaced. It returns a new
+// file with only the general details, such as the title and fee, and the documents and fields for opening a case.
+//
+// [Amend] uses it if the published file cannot be merged step by step. That happens if the file is an explicit state
+// machine (the long form) instead of a list of steps, or if it is malformed.
 func keepOpening(long *node) *node {
 	short := &node{kind: mapNode}
 	sharedKeys := []string{
@@ -250,9 +291,8 @@ func keepOpening(long *node) *node {
 		short.put(key, long.get(key))
 	}
 
-	// Keep the documents and fields that open.needs names; a short file has no such key, and keeps none. Each name is
-	// declared in at most one of the two sections. A field that only a parent case sets is dropped: no form asks for
-	// it, and the rules that read it are lost.
+	// Keep the documents and fields that open.needs names. Drop a field that only a parent case sets, because no form
+	// asks for it and the rules that read it are discarded.
 	var needs []string
 	for _, section := range []string{"documents", "data"} {
 		kept := &node{kind: mapNode}
@@ -271,8 +311,14 @@ func keepOpening(long *node) *node {
 	return short
 }
 
-// amendLegal gives a file the decision and the dates of the draft. Its other legal sources stay, except a basis that is
-// only [UnnamedDecision], and what the base has as unverified.
+// amendLegal updates the "legal" section of a procedure file when a new official decision replaces the old one. The
+// draft parameter is the newly imported file, which supplies the decision and its validity dates. The base parameter is
+// the previously imported file, or nil.
+//
+// The section's other keys are kept, unless they are now obsolete:
+//
+//   - "basis" is dropped if it holds only the placeholder [UnnamedDecision];
+//   - "unverified" is dropped if the previous import had it too, because its notes then concern the old decision.
 func amendLegal(file, base, draft *node) {
 	legal := cmp.Or(draft.get("legal"), &node{kind: mapNode})
 	for _, old := range file.get("legal").entries() {

@@ -8,15 +8,19 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file finds out which steps of three editions of a procedure are the same step. Their names do not tell: the
-// import makes names from the rows, whereas a published step keeps the name that it got in its first version.
+// This file matches the steps of the three files that [Amend] merges: the published file, the previous import (base)
+// and the new import (draft). Steps cannot be matched by name. An import generates names from the rows of its table,
+// whereas a published step keeps the name from its first version.
 
-// nameAsPublished renames the steps of the base and of the draft, so that a step has the same name in both as in the
-// published file, and different steps have different names. base may be nil.
+// nameAsPublished gives corresponding steps the same name in three versions of a procedure file, so that [Amend] can
+// merge them by name. The file parameter is the published version. The base and draft parameters are the previous
+// import and the new import of the official table of steps. The base may be nil.
+//
+// Steps are matched by their content. The imported steps are then renamed in place to use the published names.
 func nameAsPublished(base, draft, file *node) {
 	published := file.get("steps").entries()
 	rows := draft.get("steps").pairs
-	if base == nil { // there are no former rows, so the new ones are compared with the file's own steps
+	if base == nil { // there is no previous import, so match the draft directly with the published steps
 		renameSteps(rows, published, alignRows(published, rows, rowSimilarity))
 		barByEvent(rows, file)
 		return
@@ -25,16 +29,19 @@ func nameAsPublished(base, draft, file *node) {
 	former := base.get("steps").pairs
 	renameSteps(former, published, alignRows(published, former, editSimilarity))
 
-	// A new row may be a step that somebody has already added by hand.
+	// Match the draft's steps (rows) with the previous import. continued[i] is the index in known of the step that
+	// matches rows[i], or -1. An unmatched row may already have been added to the published file by hand, so extend
+	// known with such steps.
 	known := slices.Clone(former)
 	continued := alignRows(former, rows, rowSimilarity)
 	for _, step := range published {
-		if base.get("steps").hasKey(step.key.text) { // it comes from a row of the former annex, and is known already
+		// A step from the previous import is already in known.
+		if base.get("steps").hasKey(step.key.text) {
 			continue
 		}
 
-		// The step goes to the first row that continues no other and has its duty. A common role alone would not show
-		// that they are the same step.
+		// Match the step with the first unmatched row that has the same duty. Having the same role is not enough
+		// evidence.
 		known = append(known, step)
 		for i, row := range rows {
 			if continued[i] < 0 && rowSimilarity(step, row) >= likeInDuty {
@@ -47,7 +54,11 @@ func nameAsPublished(base, draft, file *node) {
 	barByEvent(slices.Concat(former, rows), file)
 }
 
-// barByEvent replaces each published step in the not_by of some rows by its event, which may have another name.
+// barByEvent translates the "not_by" lists of imported steps (rows) to the event names of the published procedure file.
+// The rows are modified in place.
+//
+// A not_by list separates duties: whoever performed one of the listed actions is barred from the step. An import lists
+// those actions by step name. The published file lists them by event name, which may be different.
 func barByEvent(rows []pair, file *node) {
 	for _, row := range rows {
 		for _, barred := range row.value.get("not_by").members() {
@@ -58,8 +69,11 @@ func barByEvent(rows []pair, file *node) {
 	}
 }
 
-// renameSteps gives each row the name of the old step that it continues, as [alignRows] has found. A new row, except
-// the hand-over, gets a name that no old step has.
+// renameSteps gives newly imported steps (rows) the names of their earlier versions (old), in place. It also updates
+// the references between the rows.
+//
+// Element i of the continued parameter is the index of the old step that matches rows[i], or -1 if the row is new; see
+// [alignRows]. A new step gets a numeric suffix if an old step already has its name.
 func renameSteps(rows, old []pair, continued []int) {
 	oldSteps := &node{pairs: old}
 	newSteps := &node{pairs: rows}
@@ -71,16 +85,16 @@ func renameSteps(rows, old []pair, continued []int) {
 		switch {
 		case continued[i] >= 0:
 			row.key.text = old[continued[i]].key.text
-		// Versions are compared by name, so a new row must not take that of an old step. The hand-over is the
-		// exception: the template recognises it by its name.
+		// Versions are compared by step name, so a new step must not reuse an old step's name. The step in which the
+		// applicant collects the result is an exception, because it is recognised by its name.
 		case name != collectState && oldSteps.hasKey(name):
 			row.key.text = freeName(name, 2, isTaken)
 		}
 		renamed[name] = row.key.text
 	}
 
-	// "within: as NAME" shares the time of another row, and must follow it to its new name. A NAME that is no row's,
-	// such as that of the legal timer, stays. The same holds for not_by.
+	// Update the references to other steps in "not_by" and in "within: as NAME". Leave a name unchanged if it is not a
+	// step's name; it may be a timer's, for example.
 	for _, row := range rows {
 		for _, barred := range row.value.get("not_by").members() {
 			barred.text = cmp.Or(renamed[barred.text], barred.text)
@@ -91,8 +105,9 @@ func renameSteps(rows, old []pair, continued []int) {
 	}
 }
 
-// alignRows returns, for each new row, the index of the old row that it continues, or -1. likeness scores a pair, and
-// gives 0 if the row cannot continue the old one.
+// alignRows matches the steps of two versions of a procedure. For each new step in rows, it returns the index of the
+// corresponding step in old, or -1 if there is none. Each old step is matched at most once. The similarity function
+// scores a pair of steps, and returns 0 if they must not be matched.
 func alignRows(old, rows []pair, similarity func(old, row pair) int) []int {
 	scores := make([][]int, len(old))
 	for j := range old {
@@ -102,15 +117,15 @@ func alignRows(old, rows []pair, similarity func(old, row pair) int) []int {
 		}
 	}
 
-	// An alignment in order cannot follow a row that has moved. It could even give that row's name to another. So an
-	// unambiguous match overrides it, wherever the two rows stand.
+	// alignInOrder cannot match a step that has moved, and may even pair the old step with the wrong row. So let an
+	// unambiguous match override its result, regardless of position.
 	continued := alignInOrder(scores, len(rows))
 	for j := range old {
 		i := soleMatch(scores, j)
 		if i < 0 {
 			continue
 		}
-		// Only one row can continue an old one, so the row that was paired with it by order gives way.
+		// An old step can match only one row, so undo any match that alignInOrder made for it.
 		if rival := slices.Index(continued, j); rival >= 0 {
 			continued[rival] = -1
 		}
@@ -119,8 +134,9 @@ func alignRows(old, rows []pair, similarity func(old, row pair) int) []int {
 	return continued
 }
 
-// soleMatch returns the new row that has the duty and the role of old row j, if no other old or new row has them. It
-// returns -1 otherwise.
+// soleMatch returns the index of the new step that unambiguously corresponds to old step j, or -1. A match is
+// unambiguous if the two steps have the same duty and role, and neither has another such match. scores[j][i] is the
+// similarity of old step j and new step i.
 func soleMatch(scores [][]int, j int) int {
 	isMatch := func(score int) bool { return score >= likeInDutyAndRole }
 	i := slices.IndexFunc(scores[j], isMatch)
@@ -136,11 +152,12 @@ func soleMatch(scores [][]int, j int) int {
 	return i
 }
 
-// alignInOrder is like [alignRows], but keeps the order of the rows. It finds the alignment with the highest sum of
-// scores, where scores[j][i] is the likeness of old row j and new row i.
+// alignInOrder matches the old and new steps of a procedure without changing their order, so that the sum of the scores
+// is as high as possible. scores[j][i] is the similarity of old step j and new step i, and rowCount is the number of
+// new steps. For each new step, the result holds the index of the matching old step, or -1.
 func alignInOrder(scores [][]int, rowCount int) []int {
-	// This is a longest common subsequence with weights. best[j][i] is the best sum for the old rows from j on and the
-	// new rows from i on.
+	// This is a weighted longest common subsequence. best[j][i] is the highest sum for the old steps from j onwards and
+	// the new steps from i onwards.
 	best := make([][]int, len(scores)+1)
 	best[len(scores)] = make([]int, rowCount+1)
 	for j := range slices.Backward(scores) {
@@ -154,22 +171,24 @@ func alignInOrder(scores [][]int, rowCount int) []int {
 	continued := slices.Repeat([]int{-1}, rowCount)
 	var i, j int
 	for i < rowCount && j < len(scores) {
-		// Two rows with no likeness can tie with the best sum too, but must not be paired.
+		// A pair with a score of 0 can also tie with the best sum, but must not be matched.
 		switch {
 		case scores[j][i] > 0 && best[j][i] == best[j+1][i+1]+scores[j][i]:
 			continued[i] = j
 			i++
 			j++
-		case best[j][i] == best[j+1][i]: // the old row is dropped
+		case best[j][i] == best[j+1][i]: // the old step was removed
 			j++
-		default: // the row is new
+		default: // the new step was added
 			i++
 		}
 	}
 	return continued
 }
 
-// The likeness of two rows, by what they have in common. Less than likeInRole is added to break ties.
+// Similarity scores, which are used to match each step of a procedure with its counterpart in another version. Each
+// constant is named after what the two steps share: their name, their responsible role or their duty (task
+// description). Any bonuses that are added to break ties must total less than likeInRole.
 const (
 	likeInName        = 40
 	likeInRole        = 100
@@ -177,22 +196,28 @@ const (
 	likeInDutyAndRole = 10000
 )
 
-// rowSimilarity scores how well a row of the new annex continues an old step. It is 0 if it cannot.
+// rowSimilarity scores how likely it is that a newly imported step (row) is a new version of an old step. A score of 0
+// means that the steps must not be matched. From the highest score to the lowest, the steps have:
+//
+//   - the same duty (task description) and the same responsible role;
+//   - the same duty only;
+//   - the same role only.
 func rowSimilarity(old, row pair) int {
 	isHandOver := old.key.text == collectState
-	if isHandOver != (row.key.text == collectState) { // only the hand-over continues the hand-over
+	if isHandOver != (row.key.text == collectState) { // the step that hands over the result matches no other step
 		return 0
 	}
 
 	isSame := func(key string) bool { return isSameText(old.value, row.value, key) }
-	// Two rows that both lack the key written would compare as equal, which says nothing about their roles.
+	// The key "written" quotes the imported table's text for who does the step. Test hasKey first, because two missing
+	// values would compare as equal.
 	sameActor := old.value.hasKey("written") && isSame("written")
 	sameOwner := isSame("owner") && isSame("at") && isSame("waits_for")
-	// Either will do: somebody may have corrected the owner, or the annex may word the same owner differently.
+	// Accept either test: somebody may have corrected the owner, or the table may describe the same owner in other
+	// words.
 	sameRole := sameActor || sameOwner
 
-	// Two hand-overs are the same step, however they are worded. The same time, or the words that two duties share,
-	// only break ties between rows that are otherwise equally alike.
+	// Two hand-over steps always match, whatever their wording. An equal time limit and shared words only break ties.
 	switch {
 	case isHandOver, isSame("duty") && sameRole:
 		return likeInDutyAndRole + int(oneIf(isSame("within")))
@@ -204,16 +229,20 @@ func rowSimilarity(old, row pair) int {
 	return 0
 }
 
-// editSimilarity scores how well a published step is what edits by hand have made of a row of the base. It is 0 if it
-// cannot be.
+// editSimilarity scores how likely it is that two steps are the same step, before and after manual editing. The row
+// parameter is a step as it was imported from an official table. The step parameter is a step of the published file.
+//
+// The score is that of [rowSimilarity], plus a bonus if the names are equal. A score of 0 means that the steps must not
+// be matched.
 func editSimilarity(step, row pair) int {
 	similarity := rowSimilarity(step, row)
 	if step.key.text == row.key.text {
 		return similarity + likeInName
 	}
 
-	// The editor never removes the key written. So a step without it was added by hand, even if it has the role of a
-	// row that was removed.
+	// The key "written" quotes the imported table's text for who does the step, and the editor never removes it. If
+	// only the imported step has that key, the published step was added by hand. The same role is then not enough for a
+	// match.
 	isAddedByHand := row.value.hasKey("written") && !step.value.hasKey("written")
 	if isAddedByHand && similarity < likeInDuty {
 		return 0
@@ -221,12 +250,14 @@ func editSimilarity(step, row pair) int {
 	return similarity
 }
 
-// isSameText compares a key of two rows, ignoring case, accents and punctuation.
+// isSameText reports whether two YAML maps have the same text under key, ignoring case, accents and punctuation. For a
+// bilingual text, only the Vietnamese is compared.
 func isSameText(a, b *node, key string) bool {
 	return i18n.Fold(bothLanguages(a.get(key)).VI) == i18n.Fold(bothLanguages(b.get(key)).VI)
 }
 
-// isSameLimit reports whether two texts are one limit, such as "02 ngày" and "2 ngày".
+// isSameLimit reports whether a and b are equal strings, or are two spellings of the same time limit, such as "02 days"
+// and "2 days".
 func isSameLimit(a, b string) bool {
 	if a == b {
 		return true
@@ -237,7 +268,8 @@ func isSameLimit(a, b string) bool {
 	return isLimit && limitA == limitB
 }
 
-// sharedWords counts the words of a that b has too, up to 50.
+// sharedWords returns how many words of a also occur in b, ignoring case. The count is capped at 50, because it only
+// breaks ties between similarity scores.
 func sharedWords(a, b string) int {
 	others := strings.Fields(strings.ToLower(b))
 	count := 0

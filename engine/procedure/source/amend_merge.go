@@ -8,19 +8,25 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file has the three-way merge of [Amend]. Throughout it, file is a part of the published file, which is changed
-// in place, and base and draft are the same part as the former and the new annex build it. A step has the same name in
-// all three: see [nameAsPublished].
+// This file implements the three-way merge of [Amend]. An annex is the official table from which a procedure's steps
+// are imported. The parameters have the same meanings throughout:
+//
+//   - file is a part of the published file, and is modified in place;
+//   - base is the same part of the file generated from the previous annex;
+//   - draft is the same part of the file generated from the new annex.
+//
+// Corresponding steps have the same name in all three files; see [nameAsPublished].
 
-// merger merges one file.
+// merger holds the state of one call of [Amend], which merges a newly imported procedure into a published file.
 type merger struct {
-	lost          []i18n.Text // as in [Amendment]
-	isBaseAssumed bool        // the base comes from [assumeBase]
+	lost          []i18n.Text // the discarded edits and steps, for Amendment.Lost
+	isBaseAssumed bool        // the real merge base is unavailable, so assumeBase constructed one
 }
 
 func (m *merger) lose(what i18n.Text) { m.lost = append(m.lost, what) }
 
-// loseAt reports the lost edits of a step, if there are any.
+// loseAt warns the user that updating a procedure has discarded manual edits of a step. Each edit is a description such
+// as "within: 2 days". It does nothing if there are no edits.
 func (m *merger) loseAt(step *node, edits []string) {
 	if len(edits) > 0 {
 		m.lose(i18n.T("at the step «%v»: %s", dutyOf(step), strings.Join(edits, "; ")))
@@ -29,10 +35,12 @@ func (m *merger) loseAt(step *node, edits []string) {
 
 func dutyOf(step *node) i18n.Text { return bothLanguages(step.get("duty")) }
 
-// mergeFile merges the top level of a file.
+// mergeFile updates a published procedure file, in place, after the procedure has been imported again from an official
+// table. It is a three-way merge: base is the previous import, draft is the new import, and their differences are
+// applied to the file. Manual edits that cannot be kept are recorded in m.lost.
 func (m *merger) mergeFile(file, base, draft *node) {
-	// The merge may remove a declaration that a step still uses because of an edit by hand. So the declarations are
-	// saved first, for restoreDeclarations.
+	// The merge may remove a declaration that a manually edited step still uses. Save the declarations first, so that
+	// restoreDeclarations can put them back.
 	declared := &node{kind: mapNode}
 	for _, section := range declarationSections {
 		entries := slices.Concat(file.get(section).entries(), draft.get(section).entries())
@@ -48,18 +56,23 @@ func (m *merger) mergeFile(file, base, draft *node) {
 	m.dropUndeclaredClasses(file)
 	amendLegal(file, base, draft)
 
-	// The rows are long, and nobody edits them, so they stand last.
+	// Remove the key and add it again to move it to the end. It holds the imported table, which is long and is not
+	// edited by hand.
 	file.put(annexKey, nil)
 	file.put(annexKey, draft.get(annexKey))
 }
 
-// mergeKeys merges the keys of a map and of the maps within it, apart from its own skipped keys. Where the annex has
-// changed a value, the annex wins. It returns the edits by hand that were lost in this way, each as "key: value".
+// mergeKeys performs a recursive three-way merge of YAML maps, to update a procedure that is imported from an official
+// table. The base parameter is the previous import, and draft is the new import. The file parameter is the published
+// map, which may have manual edits and is modified in place.
+//
+// A key that differs between the two imports gets the new value, even if that overwrites a manual edit. The result
+// describes each overwritten edit as "key: value". The skipped parameter lists top-level keys to leave alone.
 func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 	for _, key := range unionOf(keysOf(draft), keysOf(base)) {
 		former := base.get(key)
 		next := draft.get(key)
-		// The skipped keys are left to the caller. What the annex has not changed stays as the file has it.
+		// The caller merges the skipped keys. A key that the import has not changed keeps its published value.
 		if slices.Contains(skipped, key) || isSameValue(former, next) {
 			continue
 		}
@@ -70,14 +83,15 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 			for _, edit := range mergeKeys(section, former, next, nil) {
 				replaced = append(replaced, key+"."+edit)
 			}
-			if len(section.pairs) == 0 { // a section without keys is left out of the file
+			if len(section.pairs) == 0 { // omit an empty section from the file
 				section = nil
 			}
 			file.putLike(draft, key, section)
 			continue
 		}
 
-		// An annex gives a document only its title. The help and the limits that were added by hand stay.
+		// An import gives a document only a title. Replace just the title, to keep any help text and limits that were
+		// added by hand.
 		if title := present.get("title"); title != nil && next != nil && next.kind == textNode {
 			isEdited := !isSameValue(title, cmp.Or(former.get("title"), former))
 			if isEdited && !isSameValue(title, next) {
@@ -87,11 +101,11 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 			continue
 		}
 
-		// The file may say the same in its own way, such as a title in both languages.
+		// Keep the published value if it is equivalent, such as the same title with a translation added.
 		if isSameValue(present, next) {
 			continue
 		}
-		if !isSameValue(present, former) { // the file differs from the former annex, so it was edited by hand
+		if !isSameValue(present, former) { // the value differs from the previous import, so it was edited by hand
 			replaced = append(replaced, describeEdit(key, present))
 		}
 		file.putLike(draft, key, next)
@@ -99,16 +113,21 @@ func mergeKeys(file, base, draft *node, skipped []string) (replaced []string) {
 	return replaced
 }
 
-// describeEdit writes a key with the value that it was given by hand. A dash stands for a value that was removed.
+// describeEdit formats a manual edit as "key: value", for a warning that the edit was lost. A removed or empty value is
+// shown as a dash.
 func describeEdit(key string, value *node) string { return key + ": " + cmp.Or(value.String(), "–") }
 
-// areMaps reports whether each of the nodes is a map or is absent.
+// areMaps reports whether every node is either a YAML map or nil.
 func areMaps(nodes ...*node) bool {
 	return !slices.ContainsFunc(nodes, func(n *node) bool { return n != nil && n.kind != mapNode })
 }
 
-// isSameValue reports whether a says what b says. Either may be nil. The order of keys and the spelling of a limit do
-// not count, and a may add a translation to the text of b.
+// isSameValue reports whether two YAML values mean the same, so that a merge need not treat them as a change. It
+// ignores the order of map keys and the spelling of time limits ("02 days" equals "2 days"). A nil value equals only
+// nil.
+//
+// The order of the arguments matters for texts, because the first may have an added translation. For example, "Ký |
+// Sign" as the first argument equals "Ký" or "Sign" as the second.
 func isSameValue(a, b *node) bool {
 	switch {
 	case a == nil || b == nil:
@@ -116,13 +135,13 @@ func isSameValue(a, b *node) bool {
 	case areMaps(a, b):
 		differs := func(p pair) bool { return !isSameValue(p.value, b.get(p.key.text)) }
 		return len(a.pairs) == len(b.pairs) && !slices.ContainsFunc(a.pairs, differs)
-	case a.kind == listNode || b.kind == listNode: // a single value may stand for a list of one
+	case a.kind == listNode || b.kind == listNode: // a single value is equivalent to a list with one item
 		return slices.Equal(a.texts(), b.texts())
 	}
 	return isSameLimit(a.String(), b.String()) || cellShows(b.String(), bothLanguages(a))
 }
 
-// keysOf returns the keys of a map, which may be nil.
+// keysOf returns the keys of a YAML map in order. n may be nil.
 func keysOf(n *node) (keys []string) {
 	for _, entry := range n.entries() {
 		keys = append(keys, entry.key.text)
@@ -130,8 +149,9 @@ func keysOf(n *node) (keys []string) {
 	return keys
 }
 
-// unionOf returns the names of first in their order, with those that only second has. Each of these stands before the
-// name that follows it in second, or else at the end.
+// unionOf merges two ordered lists of names, and keeps the order of first. A name that occurs only in second is
+// inserted before its successor in second, or at the end if it has no successor. For example, [a x c] and [a b c d]
+// yield [a x b c d].
 func unionOf(first, second []string) []string {
 	union := slices.Clone(first)
 	follower := len(union)
@@ -145,7 +165,11 @@ func unionOf(first, second []string) []string {
 	return union
 }
 
-// putLike is like put, but inserts a new key where the model has it: before the next of the model's keys that n has.
+// putLike sets a key of the YAML map n, or removes the key if value is nil. Unlike put, it places a new key according
+// to the order of another map, model.
+//
+// For example, suppose that the model has the keys a, b and c, and n has a and c. A new key b is then inserted before
+// c. If n has none of the model's later keys, the new key goes at the end.
 func (n *node) putLike(model *node, key string, value *node) {
 	isNew := value != nil && !n.hasKey(key)
 	position := slices.Index(keysOf(model), key)
@@ -163,10 +187,14 @@ func (n *node) putLike(model *node, key string, value *node) {
 	n.pairs = slices.Insert(n.pairs, at, pair{model.pairs[position].key, value})
 }
 
-// mergeOpeningNeeds merges the top-level key needs item by item, because the annex names only the applicant and the
-// place there.
+// mergeOpeningNeeds updates the list of documents and fields for opening a case, after a procedure has been imported
+// again from an official table. That list is the file's top-level key "needs".
+//
+// The base parameter is the previous import, and draft is the new import. Only the items that were added or removed
+// between them are changed, because the file may also list items that no import supplies.
 func mergeOpeningNeeds(file, base, draft *node) {
-	// Without a list, the opening needs everything that no step needs. That includes whatever the draft adds.
+	// Without this key, the opening already requests every item that no step asks for, including any that the draft
+	// adds.
 	if !file.hasKey("needs") {
 		return
 	}
@@ -185,9 +213,13 @@ func mergeOpeningNeeds(file, base, draft *node) {
 	file.putList("needs", needs, true)
 }
 
-// mergeSteps merges the steps of a file. base and draft are maps of steps.
+// mergeSteps updates the steps of a published procedure file, after the procedure has been imported again from an
+// official table. It is a three-way merge: base and draft are the "steps" maps of the previous import and the new
+// import. The file parameter is the whole published file, and is modified in place.
+//
+// References to removed steps are deleted. Manual edits that cannot be kept are recorded in m.lost.
 func (m *merger) mergeSteps(file, base, draft *node) {
-	published := cmp.Or(file.get("steps"), &node{kind: mapNode}) // what keepOpening leaves has no steps
+	published := cmp.Or(file.get("steps"), &node{kind: mapNode}) // absent if Amend has discarded the file's rules
 	formerOwners := ownersOf(published)
 
 	steps := &node{kind: mapNode}
@@ -198,25 +230,26 @@ func (m *merger) mergeSteps(file, base, draft *node) {
 		next := draft.entry(name)
 
 		switch {
-		case present.value == nil && former == nil: // the annex adds it
+		case present.value == nil && former == nil: // added by the import
 			steps.pairs = append(steps.pairs, next)
-		case present.value == nil && isSameValue(former, next.value): // it was removed by hand, and stays removed
+		// deleted by hand and unchanged by the import, so it stays deleted
+		case present.value == nil && isSameValue(former, next.value):
 			removedByHand = append(removedByHand, next)
-		case present.value == nil: // it was removed by hand, but the annex has changed it since, and so brings it back
+		case present.value == nil: // deleted by hand but changed by the import, so restore it
 			m.lose(i18n.T("the removal of the step «%v», which the annex has changed", dutyOf(next.value)))
 			steps.pairs = append(steps.pairs, next)
-		case next.value == nil && former != nil: // the annex drops it
+		case next.value == nil && former != nil: // removed by the import
 			dropped = append(dropped, present)
-		case next.value == nil: // it was added by hand
+		case next.value == nil: // added by hand
 			steps.pairs = append(steps.pairs, present)
-		default: // both have it; the key decides is left to mergeDecision, because only one step may have that
+		default: // in both files; mergeDecision handles "decides", because only one step may have that key
 			m.loseAt(present.value, mergeKeys(present.value, former, next.value, []string{"decides"}))
 			steps.pairs = append(steps.pairs, present)
 		}
 	}
 	m.mergeDecision(steps, decidingStepOf(published), decidingStepOf(base), decidingStepOf(draft))
 
-	// What refers to a dropped step must go too, or the file could fail to compile.
+	// Remove references to the removed steps, because otherwise the file could fail to compile.
 	for _, step := range dropped {
 		m.reportDropped(step, base.get(step.key.text), steps)
 		dropNeeds(file, steps, slices.Concat(step.value.get("needs").texts(), step.value.get("issues").texts()))
@@ -226,7 +259,7 @@ func (m *merger) mergeSteps(file, base, draft *node) {
 	file.put("steps", steps)
 }
 
-// entry returns the pair of a key, or the zero pair.
+// entry returns the key-value pair of a YAML map for the given key, or the zero pair if the key is absent.
 func (n *node) entry(key string) pair {
 	if i := n.indexOf(key); i >= 0 {
 		return n.pairs[i]
@@ -234,8 +267,11 @@ func (n *node) entry(key string) pair {
 	return pair{}
 }
 
-// stepOrder returns the names of the published steps and of the draft's, in the order of the merged file. That is the
-// published order, unless the annex has moved a step.
+// stepOrder returns the order of a procedure's steps after they have been imported again from an official table. The
+// parameters are the maps of steps in the published file, the previous import (base) and the new import (draft).
+//
+// The result names every step of the published file or the new import. It keeps the published order, unless the table's
+// own order has changed between the two imports.
 func stepOrder(published, base, draft *node) []string {
 	formerOrder := slices.DeleteFunc(keysOf(base), func(name string) bool { return !draft.hasKey(name) })
 	nextOrder := slices.DeleteFunc(keysOf(draft), func(name string) bool { return base.get(name) == nil })
@@ -245,14 +281,14 @@ func stepOrder(published, base, draft *node) []string {
 		order = unionOf(keysOf(draft), keysOf(published))
 	}
 
-	// The template recognises the hand-over only as the last step.
+	// The step that hands the result to the applicant is recognised only if it comes last.
 	if i := slices.Index(order, collectState); i >= 0 {
 		order = append(slices.Delete(order, i, i+1), collectState)
 	}
 	return order
 }
 
-// decidingStepOf returns the name of the first step that decides, or "".
+// decidingStepOf returns the name of the first step that is marked "decides: true", or "" if there is none.
 func decidingStepOf(steps *node) string {
 	for _, step := range steps.entries() {
 		if step.value.isTrue("decides") {
@@ -262,8 +298,12 @@ func decidingStepOf(steps *node) string {
 	return ""
 }
 
-// mergeDecision marks the deciding step. Exactly one step decides, so the marks are merged as if they were one key,
-// whose values are the names that the published file, the base and the draft give.
+// mergeDecision marks the step that decides the case, after a procedure has been imported again from an official table.
+// Only one step may have "decides: true", so the flag cannot be merged step by step like other keys.
+//
+// The last three parameters name the deciding step in the published file (present), the previous import (former) and
+// the new import (next). The published choice is kept, unless the two imports differ or the published step has been
+// removed.
 func (m *merger) mergeDecision(steps *node, present, former, next string) {
 	chosen := present
 	if next != former || !steps.hasKey(present) {
@@ -279,17 +319,23 @@ func (m *merger) mergeDecision(steps *node, present, former, next string) {
 	}
 }
 
-// reportDropped reports a wait that the annex drops, what was written by hand in a dropped step, and the not_by of the
-// remaining steps that name it. former is the step in the base.
+// reportDropped tells the user what is lost when a new import of a procedure removes one of its steps. It records a
+// warning in m.lost for each of these:
+//
+//   - the step itself, if it is a waiting step or appears to have been written by hand;
+//   - manual edits of the step;
+//   - separation-of-duties rules (not_by) of other steps that refer to the step.
+//
+// The former parameter is the same step in the previous import. The steps parameter holds the remaining steps.
 func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	switch {
-	// A wait may lie outside the total, and then no sum of the times would show that it is gone.
+	// Always report a removed wait. Its time may not count towards the procedure's total time, so the user could not
+	// tell from the total that it has gone.
 	case dropped.value.hasKey("waits_for"):
 		m.lose(i18n.T("the wait «%v», which the annex does not have", dutyOf(dropped.value)))
 
-	// A real base lacks the steps that were added by hand, so the merge keeps them. An assumed base has every step of
-	// the file, so such a step is dropped too. It is recognised by the lack of the key written, which an imported step
-	// has unless the annex does not say who acts.
+	// If the procedure has no previous import, the merge also removes steps that were written by hand. Recognise them
+	// by the missing key "written", which an imported step has if its table says who does the step.
 	case m.isBaseAssumed && !dropped.value.hasKey("written"):
 		m.lose(i18n.T("the step «%v», which the annex does not have", dutyOf(dropped.value)))
 	}
@@ -300,7 +346,7 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 			edits = append(edits, describeEdit(entry.key.text, entry.value))
 		}
 	}
-	// dropReferences will take the dropped step out of these lists, which ends a separation of duties.
+	// dropReferences will remove the step from these lists, which ends a separation of duties.
 	for _, other := range steps.pairs {
 		if slices.ContainsFunc(other.value.get("not_by").texts(), dropped.isEndedBy) {
 			edits = append(edits, other.key.text+".not_by")
@@ -309,16 +355,21 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	m.loseAt(dropped.value, edits)
 }
 
-// eventOfStep returns the key event of a step, or else the step's name.
+// eventOfStep returns the value of the step's key "event", which defaults to the step's name.
 func eventOfStep(step pair) string { return cmp.Or(step.value.get("event").String(), step.key.text) }
 
-// isEndedBy reports whether event is that of the step p. The event of a step whose name is reserved ends in _done: see
-// [defaultEvent].
+// isEndedBy reports whether event names the transition that completes the step p. It also accepts the step's name
+// followed by "_done", which is the default event if the step's name is reserved; see [defaultEvent].
 func (p pair) isEndedBy(event string) bool {
 	return event == eventOfStep(p) || event == p.key.text+"_done"
 }
 
-// dropNeeds removes the documents and fields that only a dropped step needed, because the opening could inherit them.
+// dropNeeds cleans up a procedure file after a step has been removed. It deletes the declarations of the documents and
+// fields that only that step used. Otherwise applicants could be asked for them when a case is opened, which is the
+// default for items that no step uses.
+//
+// The root parameter is the whole file, and steps holds its remaining steps. The needs parameter lists the items that
+// the removed step used.
 func dropNeeds(root, steps *node, needs []string) {
 	for _, need := range needs {
 		name := strings.TrimSuffix(need, "?")
@@ -338,17 +389,22 @@ func dropNeeds(root, steps *node, needs []string) {
 	}
 }
 
-// listsNeed reports whether the key needs of a map has a name, as required or as optional.
+// listsNeed reports whether the "needs" list of the YAML map n contains name, either as required ("name") or as
+// optional ("name?").
 func listsNeed(n *node, name string) bool {
 	needs := n.get("needs").texts()
 	return slices.Contains(needs, name) || slices.Contains(needs, name+"?")
 }
 
-// declarationSections are the top-level keys that declare what steps refer to by name.
+// declarationSections are the top-level keys of a procedure file that declare the roles, documents and fields that
+// steps refer to.
 var declarationSections = []string{"roles", "documents", "data"}
 
-// restoreDeclarations gives a file those of the declarations that its steps use and that it lacks. declared has the
-// [declarationSections] from before the merge. Of two entries with one name, the published one wins.
+// restoreDeclarations repairs a procedure file after a merge has removed a role, document or field that a step still
+// uses. It puts the missing declarations back.
+//
+// The declared parameter holds the [declarationSections] that were saved before the merge: first the published
+// declarations, then the imported ones. If a name occurs twice, the published declaration is used.
 func restoreDeclarations(file, declared *node) {
 	steps := file.get("steps")
 	used := ownersOf(steps)
@@ -370,9 +426,11 @@ func restoreDeclarations(file, declared *node) {
 	}
 }
 
-// dropUndeclaredClasses removes the times of the classes that a file does not declare, and reports them. The merge
-// leaves such a time if it was added by hand and the annex has dropped its class, or if the annex adds it to a class
-// that was removed by hand.
+// dropUndeclaredClasses removes time limits that a merge has left invalid in a procedure file, and records each removal
+// in m.lost.
+//
+// The key "within_in" sets a different time limit for a class of districts, such as remote ones. The file must declare
+// that class. If somebody added such a limit by hand and a new import removes the class, the limit must go too.
 func (m *merger) dropUndeclaredClasses(file *node) {
 	dropFrom := func(owner *node) (edits []string) {
 		times := cmp.Or(owner.get("within_in"), &node{kind: mapNode})

@@ -11,33 +11,35 @@ var wantOffset = i18n.T("the offset from UTC in quotes, such as \"+07:00\"").Str
 
 var wantZone = i18n.T("the IANA name of a time zone, such as Europe/London").String()
 
-// Calendar reads a calendar file. file is used only in error messages. The error is an *Error with
-// the problems found. Dates and hours are checked against each other only if every key could be read. The keys are:
+// Calendar parses and validates a YAML file that defines office hours and holidays. The file name is used only in error
+// messages. If the file is invalid, the error is an *[Error] that lists the problems. Dates and hours are checked
+// against each other only if every key could be parsed. The keys are:
 //
 //	language: 1
-//	calendar: vietnam                 # name
-//	edition: "2026-09"                # of the data
+//	calendar: vietnam                 # the calendar's name
+//	edition: "2026-09"                # the version of the data
 //	title: Vietnamese | English
-//	zone: Europe/London               # an IANA time zone; or else a fixed offset: "+07:00"
+//	zone: Europe/London               # an IANA time zone; or instead, offset: "+07:00"
 //	roll_forward: true                # a deadline on a closed date moves to the next open day
 //	dates: dmy                        # how people write dates: dmy, mdy or ymd
-//	from: "2020-01-01"                # validity, both dates included
+//	from: "2020-01-01"                # the first and last dates that the calendar covers
 //	to: "2030-12-31"
-//	sessions:                         # the first that matches a date applies
+//	sessions:                         # office hours; the first item that matches a date applies
 //	  - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"], season: "04-16..10-15"}
-//	closures:                         # to closes a range of dates; hours closes only part of each
+//	closures:                         # "to" closes a range of dates; "hours" closes only part of each day
 //	  - {date: "2026-02-16", to: "2026-02-20", title: Tết | Lunar New Year, basis: [12729/VPCP-KGVX]}
 //	worked:                           # a day of rest that is worked in exchange for another day
 //	  - {date: "2026-08-22", for: "2026-08-31", title: Làm bù | Worked instead, basis: [3383/BNV-CVL]}
 //	provisional: [2027]               # years whose days off are not decided yet
 //	source: [where the data comes from]
 //
-// The zone's changes of offset are copied into the calendar, from the machine's zone database or
-// else from Go's. roll_forward is Vietnamese law, so it is false by default in a named zone outside Viet Nam.
+// The time zone's offset changes are copied into the calendar from the system's zone database, or otherwise from Go's.
+// The key roll_forward defaults to true, as Vietnamese law requires, unless the file names a time zone outside Viet
+// Nam.
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	stated := calendarFile{Data: calendar.Data{Offset: noOffset}}
 	r, _ := decodeFile(file, b, calendarKeys(&stated))
-	// setLocalTime would take a zone or an offset that could not be read for a missing one.
+	// Skip setLocalTime after an error, because it would report an invalid zone or offset as missing.
 	if len(r.diagnostics) == 0 {
 		stated.setLocalTime(r)
 	}
@@ -47,7 +49,7 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 
 	cal, err := calendar.New(stated.Data)
 	if err != nil {
-		// An InputError explains itself in the reader's language. Any other error keeps the general message of C04.
+		// An InputError has a translated explanation. Any other error keeps the generic message of code C04.
 		diag := r.addError("C04", "calendar")
 		if refused, ok := errors.AsType[*calendar.InputError](err); ok {
 			diag.Message = refused.Text()
@@ -57,16 +59,17 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	return cal, nil
 }
 
-// CalendarWarnings returns the warnings about a calendar file. It returns none for a file of any other kind.
+// CalendarWarnings returns the warnings about a calendar file. It warns if the file names a time zone outside Viet Nam
+// but does not specify a date format. It returns nil if the file has syntax errors or is not a calendar.
 func CalendarWarnings(file string, b []byte) Diagnostics {
-	const unstated = calendar.YearFirst + 1 // no valid order of dates
+	const unstated = calendar.YearFirst + 1 // an invalid value, which remains if the key "dates" is absent
 	stated := calendarFile{Data: calendar.Data{Dates: unstated}}
 	r, _ := decodeFile(file, b, calendarKeys(&stated))
 	if len(r.diagnostics) > 0 || stated.zone.Location == nil || stated.Dates != unstated {
 		return nil
 	}
 
-	// By default the day comes first, which is right in Vietnam and may surprise elsewhere.
+	// The default format puts the day first, which is right in Viet Nam but may surprise people elsewhere.
 	zoneOnly := &calendar.Data{Zone: stated.zone.String()}
 	if zoneOnly.LocalZone().IsVietnam() {
 		return nil
@@ -78,17 +81,20 @@ func CalendarWarnings(file string, b []byte) Diagnostics {
 	return r.diagnostics
 }
 
-// calendarFile is a calendar as its file states it.
+// calendarFile holds the keys of a calendar file as they were written. setLocalTime later uses the zone and rollForward
+// fields to complete Data.
 type calendarFile struct {
 	calendar.Data
 	zone        zoneName
 	rollForward *bool
 }
 
-// noOffset marks an offset that the file does not state.
+// noOffset is an impossible UTC offset, in minutes. It means that a calendar file has no key "offset".
 const noOffset = 24 * 60
 
-// setLocalTime fills in the data that depends on the zone, or reports to r why it cannot.
+// setLocalTime completes d.Data after a calendar file has been decoded. It copies in the UTC offsets of the time zone,
+// and decides whether a deadline on a closed day moves to the next open day. The file must give either a zone or a
+// fixed offset, but not both. Errors are recorded in r.
 func (d *calendarFile) setLocalTime(r *reader) {
 	hasZone := d.zone.Location != nil
 	hasOffset := d.Offset != noOffset
@@ -98,7 +104,7 @@ func (d *calendarFile) setLocalTime(r *reader) {
 	}
 
 	if hasZone {
-		// A calendar counts offsets in minutes, but some zones had offsets with seconds before 1972.
+		// A calendar stores offsets in whole minutes, but some zones had offsets with seconds before 1972.
 		inWholeMinutes := d.zone.copyTo(&d.Data)
 		if !inWholeMinutes {
 			r.addError("C04", "from").Message = i18n.T("on this date, the time zone's offset from UTC was not a whole number of minutes; let the calendar begin later")
@@ -106,8 +112,8 @@ func (d *calendarFile) setLocalTime(r *reader) {
 		}
 	}
 
-	// Moving a deadline to the next open day is Vietnamese law, so it is the default except in a named zone outside
-	// Viet Nam. A fixed offset names no country, and so gets that default.
+	// Vietnamese law moves a deadline to the next open day, so do that by default, unless the zone is outside Viet Nam.
+	// A fixed offset does not identify a country, so it gets the Vietnamese default.
 	if d.rollForward != nil {
 		d.NoRollForward = !*d.rollForward
 	} else {
@@ -115,8 +121,8 @@ func (d *calendarFile) setLocalTime(r *reader) {
 	}
 }
 
-// calendarKeys returns the top-level keys of a calendar file, which decode into d. Both zone and offset are optional
-// here, because setLocalTime requires exactly one of them.
+// calendarKeys returns a decoder that stores the top-level keys of a calendar file in d. The keys "zone" and "offset"
+// are both optional here; setLocalTime later checks that exactly one is present.
 func calendarKeys(d *calendarFile) mapping {
 	return mapping{
 		required("language", language),
@@ -125,7 +131,7 @@ func calendarKeys(d *calendarFile) mapping {
 		required("title", text(&d.Title)),
 		key("zone", textValue(&d.zone, wantZone)),
 		key("roll_forward", decodeFunc(func(r *reader, n *node, path string) {
-			// The pointer tells false from an absent key, whose default depends on the zone.
+			// Use a pointer to distinguish false from an absent key, whose default depends on the zone.
 			d.rollForward = new(r.boolean(n, path))
 		})),
 		key("dates", textValue(&d.Dates, i18n.T("dmy, mdy or ymd").String())),

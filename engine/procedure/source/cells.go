@@ -10,50 +10,57 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Cells are the values of a long-form procedure that an editor can change without showing the YAML. A cell holds any
-// text, so a mistake stays in view until it is fixed.
+// Cells holds the values of a procedure file that the web editor shows as form inputs, so that users need not edit
+// YAML. It is used for files in the long form, which lists every state and transition. Values are not validated, so the
+// editor can keep showing an invalid input until the user corrects it.
 type Cells struct {
-	// Name and Title identify the procedure. They cannot be changed.
+	// Name and Title identify the procedure. They are read-only.
 	Name, Title string
-	// Version and Fee are the keys of those names. Decision and From are the keys of those names in legal.
+	// Version and Fee hold the keys "version" and "fee". Decision and From hold "legal.decision" and "legal.from".
 	Version, Fee, Decision, From Cell
-	// Timers has the time limits of the whole case, and States those of the states, in the order of the file.
+	// Timers holds the time limits of the timers, and States holds the time limits of the states. Both are in file
+	// order.
 	Timers, States []LimitCell
 }
 
-// Cell is one value of a procedure file.
+// Cell is one editable value of a procedure file; see [Cells].
 type Cell struct {
-	// Path identifies the value in the way that a [Fault] does, for example "fee" or "timers.legal.within.2".
+	// Path locates the value in the same format as the path of a [Diagnostic], such as "fee" or
+	// "timers.legal.within.2".
 	Path string
 	// Value is the text to show, or "" if the file lacks the key.
 	Value string
 }
 
-// LimitCell is a time limit of a timer or state. If conditions choose among several limits, each has its own cell.
+// LimitCell is an editable time limit of a timer or state in a procedure file. If the file chooses among several limits
+// by conditions, each limit has its own LimitCell.
 type LimitCell struct {
 	Cell
-	// Title names the timer or state.
+	// Title is the display name of the timer or state.
 	Title string
-	// When is the condition under which the limit applies, as the file has it, or "".
+	// When is the source text of the condition under which the limit applies, or "" if there is no condition.
 	When string
 	// IsFallback reports whether the limit applies only if none of the preceding conditions is true.
 	IsFallback bool
-	// Extensions are the amounts that moves can add to the limit.
+	// Extensions lists the extra time that transitions can add to the limit.
 	Extensions []CellExtension
 
-	node *node // the scalar that holds the limit
+	node *node // the YAML value that holds the limit
 }
 
-// CellExtension is the most that one move can add to the time limit of a [LimitCell].
+// CellExtension is the maximum extra time that one transition can add to the time limit of a [LimitCell].
 type CellExtension struct {
-	// Path locates the extension, for example "states.check.transitions.verify.extends.legal".
+	// Path locates the extension in the file, such as "states.check.transitions.verify.extends.legal".
 	Path string
-	// Amount is the time that is added.
+	// Amount is the maximum time added.
 	Amount calendar.Limit
 }
 
-// ReadCells returns the cells of a long-form procedure, with its texts and time limits in one language. It returns nil
-// for a file in the short form, which [ReadTable] reads, and for a file whose YAML has a fault.
+// ReadCells extracts the values that the web editor shows as form inputs from a procedure file. Texts and time limits
+// are returned in the given language.
+//
+// The file must be in the long form, which lists every state and transition. ReadCells returns nil if the YAML is
+// invalid, or if the file is in the short form (a list of steps). Use [ReadTable] for the short form.
 func ReadCells(text []byte, lang i18n.Lang) *Cells {
 	r, root := parseYAML("", text)
 	if root == nil || len(r.diagnostics) > 0 || !fitsCells(root) {
@@ -73,12 +80,14 @@ func ReadCells(text []byte, lang i18n.Lang) *Cells {
 	}
 }
 
-// WriteCells returns a long-form procedure with new values, which are keyed by the paths of its [Cells]. A cell that is
-// not in values stays as it is. An empty value removes the fee, the decision or its date, but leaves an empty time
-// limit for the linter to report. A changed text replaces both languages.
+// WriteCells applies edits from the web editor's form to the text of a procedure file, and returns the new text. Each
+// key of values is the Path of a [Cell] from [ReadCells]. Cells that are not in values stay unchanged.
 //
-// The result keeps the comments of text, but not its spacing. It is text itself if no value differs, or if [ReadCells]
-// returns nil for text.
+// An empty value removes the fee, the decision or the decision's date. An empty time limit is written as it is, so that
+// the linter reports it. Changing a bilingual text replaces both languages.
+//
+// The result keeps the file's comments but not its spacing. The original text is returned if no value changes, or if
+// ReadCells cannot read the file.
 func WriteCells(text []byte, values map[string]string) []byte {
 	r, root := parseYAML("", text)
 	if root == nil || len(r.diagnostics) > 0 || !fitsCells(root) {
@@ -113,7 +122,8 @@ func WriteCells(text []byte, values map[string]string) []byte {
 	return text
 }
 
-// fitsCells reports whether a tree is a long-form procedure that can be written again without losing a part.
+// fitsCells reports whether the web editor can show a parsed procedure file as [Cells], and save it again without
+// losing anything. The file must list its states explicitly (the long form), and every key must have a value.
 func fitsCells(root *node) bool {
 	isLongForm := len(root.get("states").entries()) > 0 && !root.hasKey("follows")
 	legal := root.get("legal")
@@ -121,7 +131,8 @@ func fitsCells(root *node) bool {
 	return isLongForm && canEditLegal && !root.hasEmptyValue()
 }
 
-// limitCells returns the time limits in a section of the file, which is "timers" or "states".
+// limitCells returns the editable time limits in one section of a parsed procedure file, with their texts in lang. The
+// section is "timers" or "states".
 func limitCells(root *node, section string, lang i18n.Lang) (cells []LimitCell) {
 	for _, entry := range root.get(section).entries() {
 		name := entry.key.text
@@ -134,7 +145,7 @@ func limitCells(root *node, section string, lang i18n.Lang) (cells []LimitCell) 
 		limits := entry.value.get("within").members()
 		for i, item := range limits {
 			limit := cmp.Or(item.get("within"), item)
-			if limit.kind == mapNode || limit.kind == listNode { // a mistake that only the YAML can show
+			if limit.kind == mapNode || limit.kind == listNode { // a malformed limit, which a text input cannot show
 				continue
 			}
 
@@ -156,7 +167,8 @@ func limitCells(root *node, section string, lang i18n.Lang) (cells []LimitCell) 
 	return cells
 }
 
-// timerExtensions returns the extensions of a timer by all moves of a file.
+// timerExtensions returns the extra time that each transition in a parsed procedure file can add to the named timer.
+// Transitions that do not extend the timer are omitted.
 func timerExtensions(root *node, timer string) []CellExtension {
 	found := extensionsIn(root.get("everywhere"), "everywhere", timer)
 	for _, state := range root.get("states").entries() {
@@ -165,7 +177,9 @@ func timerExtensions(root *node, timer string) []CellExtension {
 	return found
 }
 
-// extensionsIn returns the extensions of a timer by the moves in one map, which is at path in the file.
+// extensionsIn returns the extra time that each transition in a YAML map of transitions can add to the named timer.
+// Transitions that do not extend the timer are omitted. The path parameter is the map's location in the file, such as
+// "states.check.transitions".
 func extensionsIn(transitions *node, path, timer string) (found []CellExtension) {
 	for _, transition := range transitions.entries() {
 		if amount, ok := parseLimit(transition.value.get("extends").get(timer).String()); ok {
@@ -175,8 +189,8 @@ func extensionsIn(transitions *node, path, timer string) (found []CellExtension)
 	return found
 }
 
-// showLimit returns the text of a cell for a time limit. It translates the unit, so that "7 working days" is
-// "7 ngày làm việc" in Vietnamese, unless the translation would not be read back as the same limit.
+// showLimit returns a time limit as the editor displays it in lang. For example, "7 working days" becomes "7 ngày làm
+// việc" in Vietnamese. The file's own wording is used if the translation would not parse back to the same limit.
 func showLimit(value *node, lang i18n.Lang) string {
 	limit, isLimit := parseLimit(value.text)
 	if isLimit && statesLimit(limit.Text().In(lang), limit) {
@@ -185,7 +199,9 @@ func showLimit(value *node, lang i18n.Lang) string {
 	return bothLanguages(value).In(lang)
 }
 
-// putLimit sets a scalar to the text of a cell, unless the cell only has the same time limit in other words.
+// putLimit stores a time limit that the user has typed in the web editor. The cell parameter is the typed text, and the
+// value parameter is the YAML node to update. The node is left unchanged if the text only rewords the current limit,
+// for example by translating it.
 func putLimit(value *node, cell string) {
 	old, wasLimit := parseLimit(value.text)
 	isSameLimit := wasLimit && statesLimit(tidy(cell), old)
@@ -195,12 +211,12 @@ func putLimit(value *node, cell string) {
 
 	value.text = tidy(cell)
 	value.kind = textNode
-	if isDecimal(value.text) { // for a number, the linter says that the unit is missing
+	if isDecimal(value.text) { // store a bare number as an integer, so that the linter reports the missing unit
 		value.kind = intNode
 	}
 }
 
-// statesLimit reports whether text parses to limit.
+// statesLimit reports whether text is a valid time limit that equals limit.
 func statesLimit(text string, limit calendar.Limit) bool {
 	parsed, ok := parseLimit(text)
 	return ok && parsed == limit

@@ -14,15 +14,16 @@ import (
 
 // Diagnostic is an error or a warning at a position in a file.
 type Diagnostic struct {
-	File string // as the caller named it
-	Line int    // from 1
-	Col  int    // from 1, in characters
+	File string // the file name that the caller supplied
+	Line int    // counted from 1
+	Col  int    // counted from 1, in characters
 	procedure.Diagnostic
-	// Message, if set, replaces the standard message of the code.
+	// Message, if set, replaces the standard message for the diagnostic's Code.
 	Message i18n.Text
 }
 
-// Text returns the problem and its remedy, without the code or position.
+// Text returns the message, which describes the problem and how to fix it. The message does not include the code or
+// position.
 func (f Diagnostic) Text() i18n.Text {
 	if f.Message.IsZero() {
 		return f.Diagnostic.Text()
@@ -30,15 +31,16 @@ func (f Diagnostic) Text() i18n.Text {
 	return f.Message
 }
 
-// Generated is the name of a file that was made from Go values, and that nobody can open. Its errors are formatted
-// without a line, as "path: problem; remedy".
+// Generated is the file name to use for YAML that a program generated and that the user cannot open. Diagnostics for
+// such a file omit the position and code, and are formatted as "path: message".
 const Generated = "(generated)"
 
-// In formats the error or warning in one language, as "file:line:col path: Cnn problem; remedy". A warning about a
-// whole file has no code, and is formatted as "file: text".
+// In formats the diagnostic in the given language, as "file:line:col path: code message". A warning about a whole file
+// has no code, and is formatted as "file: message".
 func (f Diagnostic) In(l i18n.Lang) string { return f.line(f.Text().In(l)) }
 
-// line puts the position and the code before the text of the fault, in any language.
+// line formats the diagnostic as one line of output, such as "permit.yaml:3:1 title: C05 message". The text parameter
+// is the message, already translated.
 func (f Diagnostic) line(text string) string {
 	if f.File == Generated {
 		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + text)
@@ -54,7 +56,8 @@ func (f Diagnostic) line(text string) string {
 	return sanitise(at + ": " + f.Code + " " + text)
 }
 
-// sanitise replaces characters that would break the line, or hide or reorder parts of it.
+// sanitise replaces newlines and invisible characters with U+FFFD. Diagnostics quote text from the file, and such
+// characters could otherwise split, hide or reorder parts of the message.
 func sanitise(s string) string {
 	return strings.Map(func(c rune) rune {
 		if c == '\n' || isInvisible(c) {
@@ -89,7 +92,7 @@ func (fs Diagnostics) Err() error {
 	return &Error{Diagnostics: fs}
 }
 
-// Error is the error of a file that cannot be used.
+// Error is returned for a file that has errors. It holds all of the file's diagnostics, including warnings.
 type Error struct{ Diagnostics Diagnostics }
 
 // Error lists the errors and warnings in English, one per line.
@@ -108,7 +111,8 @@ func (fs Diagnostics) lines(in func(i18n.Text) string) string {
 	return strings.Join(lines, "\n")
 }
 
-// sorted sorts the faults in file order, in place, and removes duplicates.
+// sorted sorts the diagnostics by their position in the file, and returns them without duplicates. It modifies the
+// receiver's elements in place.
 func (fs Diagnostics) sorted() Diagnostics {
 	slices.SortStableFunc(fs, compareDiagnostics)
 	return slices.CompactFunc(fs, func(a, b Diagnostic) bool {
@@ -116,7 +120,6 @@ func (fs Diagnostics) sorted() Diagnostics {
 	})
 }
 
-// compareDiagnostics orders faults by position, code, path and arguments.
 func compareDiagnostics(a, b Diagnostic) int {
 	return cmp.Or(
 		cmp.Compare(a.Line, b.Line),
@@ -130,12 +133,12 @@ func compareDiagnostics(a, b Diagnostic) int {
 // Position is a line and a column, both counted from 1. Col counts characters.
 type Position struct{ Line, Col int }
 
-// Positions maps each path of a file to the first character of its key or list item. Paths are
-// those of [procedure.Fault].
+// Positions maps each path in a YAML file, such as "states.sign.owner", to the position at which its key or list item
+// begins. The paths have the same format as in [procedure.Diagnostic].
 type Positions map[string]Position
 
-// At returns the position of path, or of its longest prefix that is in the file. If there is
-// none, it returns the start of the file.
+// At returns the position of path. If the file lacks that path, At returns the position of the nearest enclosing key,
+// or otherwise the start of the file.
 func (p Positions) At(path string) Position {
 	for path != "" {
 		if at, ok := p[path]; ok {
@@ -146,10 +149,10 @@ func (p Positions) At(path string) Position {
 	return Position{Line: 1, Col: 1}
 }
 
-// has reports whether path itself is in the file.
+// has reports whether the file contains exactly this path.
 func (p Positions) has(path string) bool { return p[path] != Position{} }
 
-// parentPath returns a path without its last key, or "" if it has only one.
+// parentPath removes the last key from a path, so "a.b.c" yields "a.b", and "a" yields "".
 func parentPath(path string) string { return path[:max(strings.LastIndexByte(path, '.'), 0)] }
 
 func joinPath(path, name string) string {
@@ -159,12 +162,14 @@ func joinPath(path, name string) string {
 	return path + "." + name
 }
 
-// indexPath returns the path of item i (from 0) of a list. Paths count from 1.
+// indexPath returns the path of the item with index i in the list at path. Paths number items from 1, so
+// indexPath("leave", 0) is "leave.1".
 func indexPath(path string, i int) string { return joinPath(path, strconv.Itoa(i+1)) }
 
 func lastKey(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
 
-// excerpt shortens s and puts it on one line, for quoting in a fault.
+// excerpt prepares text from a file for quoting in a diagnostic. It replaces control characters with spaces, and
+// truncates the text after 80 characters.
 func excerpt(s string) string {
 	s = strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) {

@@ -8,8 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// UnboundRoles returns the roles that a district must bind before it can run a procedure. A role that holds or moves
-// cases needs units of the district itself. The wards of a province may each bind the others later.
+// UnboundRoles returns the roles that a district must still assign to units before it can run a procedure. The org
+// parameter is the district's organisation.
+//
+// A role that works on the procedure's cases must be assigned within this district. Such a role is therefore also
+// returned if one of its units belongs to another district.
+//
+// Other roles only select the unit that receives a child case. A ward (a local district that inherits its configuration
+// from a province) may assign those roles later, so they are not returned for a ward.
 func UnboundRoles(org *organisation.View, machine *procedure.Machine) (unbound []string) {
 	isForeign := func(unit string) bool { return strings.Contains(unit, ":") }
 	for _, role := range machine.Roles {

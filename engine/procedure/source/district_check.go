@@ -11,26 +11,27 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ProcedureLookup returns a version of a procedure, compiled and as written, or two nils if there
-// is none. Version 0 asks for the latest: the file names none, or only other districts run the
-// procedure and this one may need its result.
+// ProcedureLookup returns the compiled form and the definition of a procedure version, or two nils if the version is
+// unknown. Version 0 means the latest version. [DistrictFile.Check] passes 0 if the district file specifies no version,
+// or if the procedure is a dependency that the district itself does not run.
 type ProcedureLookup func(name string, version int) (*procedure.Machine, *procedure.Definition)
 
-// Check checks the file against its procedures and against the districts in force. It returns the errors and
-// warnings that it finds, together with those of [District]. Some errors end the checks early, so a corrected file
-// may show further faults. Among other things, it checks that:
+// Check validates a district's configuration file against its procedures and against the districts that are already
+// loaded. It returns all errors and warnings, including those from parsing. Some errors stop the checks early, so a
+// corrected file may reveal more errors. Among other things, Check verifies that:
 //
-//   - every role is bound, and roles that hold or move cases are bound within this district;
+//   - every required role is assigned to a unit, and roles that handle cases are assigned within this district;
 //   - every name is declared;
-//   - the procedures have no dependency cycle (C42);
-//   - every duty has an officer;
-//   - every removed unit has a successor.
+//   - no procedures require each other's results in a cycle (C42);
+//   - every step has an officer who can do it;
+//   - every removed unit has a successor that takes over its cases.
 //
-// inForce may be nil if no district is in force. The roles of the other machines are accepted
-// too: open cases may still need them, or a version that is yet to be adopted.
+// The inForce function returns the current configuration of a district. It may be nil if no district is loaded. The
+// others parameter lists further procedure versions whose roles the file may use, such as older versions that still
+// have open cases.
 func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine) Diagnostics {
-	// The checks look the district up by its name, so they end if not even that could be read, as after a syntax
-	// error. An empty name without an error does not end them, or the file would pass unchecked.
+	// Later checks need the district's name, so stop if an error has left it empty. Do not stop if there is no error
+	// yet, because Check would then report nothing and the file would pass unchecked.
 	if d.reader.diagnostics.ErrorCount() > 0 && d.District == "" {
 		return d.Diagnostics()
 	}
@@ -43,7 +44,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 		entry := &d.Procedures[i]
 		machine, _ := procedures(entry.Name, entry.Version)
 		if machine == nil {
-			// Its roles are unknown too, so checkRoleNames must not report any name as undeclared.
+			// The procedure's roles are unknown too, so checkRoleNames must not report any role as undeclared.
 			check.rolesIncomplete = true
 			check.reportUnknown(entry)
 			continue
@@ -52,7 +53,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 		check.checkBindings(entry, machine)
 	}
 
-	// A district that was merged into another cannot load a file any more, so further faults would not help.
+	// A district that was merged into another can no longer load a file, so further diagnostics would not help.
 	if successor := check.current.ContinuedBy(); successor != "" {
 		check.report("district", "«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»",
 			d.District, successor)
@@ -65,15 +66,16 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	check.checkDependencies(procedures)
 	check.checkRoleNames()
 
-	// Any error skips the remaining checks, because they could report its consequences: a misspelt role would also
-	// show as a vacancy. The errors about unbound roles are exempt: those have no units for these checks to examine.
+	// Stop after an error, because the remaining checks could report its consequences. For example, a misspelt role
+	// would also appear as a vacancy. Do not count the errors about roles without units (one for each element of
+	// check.unbound), because such a role has no units to check.
 	if check.diagnostics.ErrorCount() != len(check.unbound) {
 		return check.diagnostics.sorted()
 	}
 
 	for i := range d.Procedures {
 		entry := &d.Procedures[i]
-		// The nil test is only a safeguard, because an unknown procedure is an error and ends the checks above.
+		// The nil test is only a safeguard: an unknown procedure is an error, which stops the checks above.
 		if machine, _ := procedures(entry.Name, entry.Version); machine != nil {
 			check.checkStaffing(entry, machine)
 		}
@@ -86,13 +88,17 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	return check.diagnostics.sorted()
 }
 
-// newCheck returns the state in which Check begins. It has a copy of the file's faults, so that d stays as it is.
+// newCheck returns the initial state for one call of [DistrictFile.Check], and takes two of that method's parameters.
+// The inForce function returns a district's current configuration. The others parameter lists further procedure
+// versions whose roles the file may use.
+//
+// The file's diagnostics are copied, so that Check does not modify d.
 func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machine) *districtCheck {
 	r := *d.reader
 	r.diagnostics = slices.Clone(r.diagnostics)
 
 	current, _ := inForce(d.District)
-	// A new district has nothing in force. An empty view spares the checks their tests for nil.
+	// A new district has no current configuration. Use an empty view, so that the checks need not test for nil.
 	if current == nil {
 		current = new(organisation.View)
 	}
@@ -106,7 +112,7 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 		rolesIncomplete: d.isOfMember(),
 	}
 
-	// Any district may use these roles and the ranks, whichever procedures it runs.
+	// Every district may use these built-in roles and the ranks, whichever procedures it runs.
 	check.roles = map[string]bool{
 		organisation.Auditor:       true,
 		organisation.Administrator: true,
@@ -123,13 +129,14 @@ func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machi
 	return check
 }
 
-// CheckValidOn warns about procedures of the file whose rules do not apply to cases opened on a
-// date. It returns nothing else. The warnings quote the versions in d, so set those that the file leaves out first.
+// CheckValidOn returns a warning for each procedure in the district file that is not legally valid on the given date,
+// because its version has expired or has not yet taken effect. It returns no other diagnostics. The warnings quote the
+// version numbers in d.Procedures, so fill in any missing versions first.
 func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date) Diagnostics {
 	check := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
 		_, def := procedures(p.Name, p.Version)
-		// Check reports an unknown procedure.
+		// Unknown procedures are reported by Check.
 		if def == nil {
 			continue
 		}
@@ -140,7 +147,7 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 			diag := check.report(pathOf(&p), "version %d of «%s» takes effect on %s; no case can be opened under it before then",
 				p.Version, p.Name, legal.From)
 			diag.Warning = true
-		case legal.To != 0 && on > legal.To: // rules without an end have no To
+		case legal.To != 0 && on > legal.To: // To is 0 if the version has no end date
 			diag := check.report(pathOf(&p), "version %d of «%s» was valid only until %s; use a later version",
 				p.Version, p.Name, legal.To)
 			diag.Warning = true
@@ -149,19 +156,23 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 	return check.diagnostics.sorted()
 }
 
-// districtCheck holds the state of [DistrictFile.Check].
+// districtCheck holds the state of one call of [DistrictFile.Check], which validates a district's configuration file.
 type districtCheck struct {
 	*reader
 	file            *organisation.File
 	allowsVacancies bool
-	current         *organisation.View   // the district as it is in force; empty for a new one
-	roles           map[string]bool      // the roles and bodies that the file may name
-	rolesIncomplete bool                 // a procedure was not found, or the province chooses them
-	others          []*procedure.Machine // not in the file, but their roles are accepted too
-	unbound         []string             // the roles that were reported as not bound
+	current         *organisation.View // the district's current configuration; empty for a new district
+	roles           map[string]bool    // the role and department names that the file may use
+	// rolesIncomplete means that the roles map may lack valid names, because a procedure is unknown or the province
+	// chooses the procedures.
+	rolesIncomplete bool
+	// procedure versions that are not in the file, but whose roles the file may use
+	others  []*procedure.Machine
+	unbound []string // the roles already reported as having no unit
 }
 
-// reportUnknown reports a procedure that was not found, as an undeclared name.
+// reportUnknown records an error (C03) because the district file lists a procedure or version that could not be found.
+// It does nothing if that item of the file already has a diagnostic.
 func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	path := pathOf(p)
 	if c.hasDiagnostic(path, path) {
@@ -179,26 +190,30 @@ func (c *districtCheck) reportUnknown(p *organisation.Procedure) {
 	diag.Code = "C03"
 }
 
-// checkBindings checks that the procedure's entry binds only roles and bodies that the procedure has in this or another
-// version, that every role but those of other offices is bound, and that those which hold or move cases are bound
-// within the district.
+// checkBindings validates how a district file binds (assigns) the roles of one procedure to units. The entry parameter
+// is the file's item for the procedure. An error is recorded if:
+//
+//   - the item binds a role that no known version of the procedure has;
+//   - a required role has no unit;
+//   - a role works on the district's own cases, but is bound to a unit of another district.
 func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *procedure.Machine) {
 	path := pathOf(entry)
 	names := c.addRoles(machine)
 	for _, binding := range entry.Roles {
-		// A role of another version may stay bound, because open cases or a coming adoption may need it.
+		// Allow a role of another version, because open cases or a planned upgrade may need it.
 		if !slices.Contains(names, binding.Role) && !c.isRoleOfOtherVersion(machine.Name, binding.Role) {
 			c.addError("C03", path+".roles."+binding.Role, excerpt(binding.Role)).Hint = didYouMean(binding.Role, names)
 		}
 	}
 
-	// Ask before the loop, because reportUnbound adds faults at this path, and the first would hide the others.
+	// Look for earlier problems with this entry before the loop. The loop adds its own errors at the same path, so a
+	// test inside it would report only the first role without a unit.
 	entryHasDiagnostic := c.hasDiagnostic(path, path)
 	for _, role := range machine.Roles {
 		at, units := c.boundUnits(entry, role.Name)
 		if units == nil && !machine.MayBeUnbound(role.Name) {
-			// An earlier fault in the entry or in the binding may be why the role has no units. If there is no binding,
-			// at is the entry's own path, where the faults of this loop must not count.
+			// Do not report the role if an earlier error may explain why it has no units. If the file has no binding
+			// for the role, boundUnits returns the entry's own path, which entryHasDiagnostic already covers.
 			bindingHasDiagnostic := at != path && c.hasDiagnostic(at, at)
 			if !entryHasDiagnostic && !bindingHasDiagnostic {
 				c.reportUnbound(path, role.Name)
@@ -208,16 +223,18 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 	}
 }
 
-// isRoleOfOtherVersion reports whether one of the other machines is a version of the named procedure that has a
-// role or a body.
+// isRoleOfOtherVersion reports whether a role or department name belongs to another known version of the named
+// procedure. Those versions are listed in c.others. A district file may still assign such a name to units, for example
+// because open cases run an older version.
 func (c *districtCheck) isRoleOfOtherVersion(procedureName, role string) bool {
 	return slices.ContainsFunc(c.others, func(other *procedure.Machine) bool {
 		return other.Name == procedureName && slices.Contains(bindableNames(other), role)
 	})
 }
 
-// reportUnbound reports a role that has no unit, once for the whole file. For a role written rank@body it names the
-// body, because one binding of the body serves all its ranks.
+// reportUnbound records an error because the district file assigns no unit to a role. Each role is reported only once
+// per file. For a role such as "head@kinh_te", the error names only the department (kinh_te), because assigning the
+// department to a unit covers all of its roles.
 func (c *districtCheck) reportUnbound(path, role string) {
 	name := role
 	kind := i18n.T("role")
@@ -234,7 +251,8 @@ func (c *districtCheck) reportUnbound(path, role string) {
 		"or DISTRICT:UNIT for a unit of another district", kind, name, name)
 }
 
-// addRoles accepts the [bindableNames] of a procedure in the file, and returns them.
+// addRoles records the names of a procedure's roles and departments in c.roles, so that the district file may refer to
+// them. It returns those names; see [bindableNames].
 func (c *districtCheck) addRoles(m *procedure.Machine) []string {
 	names := bindableNames(m)
 	for _, name := range names {
@@ -243,7 +261,8 @@ func (c *districtCheck) addRoles(m *procedure.Machine) []string {
 	return names
 }
 
-// bindableNames returns the roles of a procedure and their bodies.
+// bindableNames returns the names that a district can assign to units for a procedure. These are the procedure's roles
+// and their departments. For example, the role "head@kinh_te" yields both "head@kinh_te" and "kinh_te".
 func bindableNames(m *procedure.Machine) (names []string) {
 	for _, role := range m.Roles {
 		names = append(names, role.Name)
@@ -254,10 +273,12 @@ func bindableNames(m *procedure.Machine) (names []string) {
 	return names
 }
 
-// checkLocal checks that a role which holds or moves cases is bound within the district.
+// checkLocal records an error if a role that works on a procedure's cases is assigned to a unit of another district.
+// The units parameter lists the role's units. The at parameter is the path in the district file at which errors are
+// reported.
 func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string, units []string) {
 	for _, unit := range units {
-		isForeign := strings.Contains(unit, ":") // written district:unit
+		isForeign := strings.Contains(unit, ":") // the format is district:unit
 		if isForeign && acts(m, role) {
 			c.report(at, "role «%s» owns steps or takes transitions, so it cannot be bound to «%s» of another district; name a unit of this district",
 				role, unit)
@@ -265,7 +286,8 @@ func (c *districtCheck) checkLocal(at string, m *procedure.Machine, role string,
 	}
 }
 
-// MissingDistrict returns the district that f warns is not loaded, or "" for any other problem.
+// MissingDistrict returns the name of the district that a "not loaded" warning is about. Such a warning is given when a
+// district file refers to another district that has not been loaded yet. For any other diagnostic, the result is "".
 func (f Diagnostic) MissingDistrict() string {
 	if f.Cause != causeMissingDistrict {
 		return ""
@@ -275,8 +297,9 @@ func (f Diagnostic) MissingDistrict() string {
 
 const causeMissingDistrict = "missing district"
 
-// checkAnswers warns about a consent to a district that is not loaded. It is no error, because that district's file
-// may be loaded next.
+// checkAnswers warns about each district under the file's key "answers" that is not loaded. That key lists the other
+// districts that may send requests to this district. An unknown district is not an error, because its file may be
+// loaded next.
 func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
 	for i, district := range c.file.Answers {
 		if other, _ := inForce(district); other != nil || district == c.file.District {
@@ -289,15 +312,18 @@ func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
 	}
 }
 
-// setMissingDistrict makes f a warning for which [Fault.MissingDistrict] returns district.
+// setMissingDistrict turns the diagnostic into a warning that a file refers to a district that is not loaded.
+// [Diagnostic.MissingDistrict] then returns that district's name.
 func (f *Diagnostic) setMissingDistrict(district string) {
 	f.Warning = true
 	f.Cause = causeMissingDistrict
 	f.Args = []string{district}
 }
 
-// checkForeignUnits warns about bindings to a district that is not loaded or whose consent is missing, or to a unit
-// that it does not have. None is an error, because that district's file may be loaded next.
+// checkForeignUnits checks the roles that a district file assigns to units of other districts, written "district:unit".
+// It warns if the other district is not loaded, does not accept requests from this district, or has no such unit. These
+// are not errors, because the other district's file may be loaded next. The path parameter locates the bindings in the
+// file.
 func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.Binding, inForce DistrictLookup) {
 	for _, binding := range bindings {
 		at := path + "." + binding.Role
@@ -313,40 +339,48 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 				continue
 			}
 
-			// To bind the auditor or the administrator to another district is to delegate. An author who administers
-			// that district too needs no consent for it, so the loader, which knows the author, judges that.
+			// A district may delegate its auditor or administrator role to another district. That needs no consent if
+			// the file's author administers both districts. The author is not known here, so the code that loads the
+			// file checks the consent instead.
 			isDelegation := binding.Role == organisation.Auditor || binding.Role == organisation.Administrator
 			consents := c.hasConsentOf(district, other)
 			switch {
 			case !consents && !isDelegation:
 				c.report(at, "«%[1]s» does not accept cases from this district, so none will arrive there; it must be in the same province, or list «%[2]s» under answers in its file",
 					district, c.file.District).Warning = true
-			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit, or its successor, exists, so nothing is wrong
+			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit or its successor exists
 			case consents:
 				c.warnOfMissingUnit(at, district, unit, other)
-			default: // a delegation; the units of a district that has not consented are not listed
+			default: // a delegation without consent, so do not list the other district's units
 				c.report(at, "«%s» has no unit «%s»", district, unit).Warning = true
 			}
 		}
 	}
 }
 
-// hasConsentOf reports whether a district, whose organisation is org, consents to the one that the file describes.
+// hasConsentOf reports whether another district is willing to accept work from the district whose file is being
+// checked; see [organisation.View.ConsentsTo]. The district parameter names the other district, and org is its
+// organisation.
+//
+// A district needs no consent from itself, or from a district that is being merged into it. The result is true for
+// those.
 func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bool {
 	if district == c.file.District || slices.Contains(c.file.Continues, district) {
 		return true
 	}
 
 	own, err := (*organisation.Timeline)(nil).Preview(c.file)
-	if err != nil { // such a file cannot be loaded
+	if err != nil { // such a file cannot be loaded anyway
 		return false
 	}
-	// The file need not repeat the districts that it continues already, so the organisation in force is asked too.
+	// Consent for a district that was merged into this one covers this one too. The variable own describes only the new
+	// file, which need not repeat earlier mergers, so try the current configuration as well.
 	return org.ConsentsTo(c.file.District, own) || org.ConsentsTo(c.file.District, c.current)
 }
 
-// warnOfMissingDistrict warns, once for each district, that a role is bound to one that is not loaded. The file's
-// own district needs no warning, since this file loads it.
+// warnOfMissingDistrict warns that a role is assigned to a unit in a district that is not loaded. The at parameter is
+// the path of the assignment in the district file. Each district is reported only once. The file's own district is
+// never reported, because this file will load it.
 func (c *districtCheck) warnOfMissingDistrict(at, district string) {
 	isReported := slices.ContainsFunc(c.diagnostics, func(f Diagnostic) bool { return f.MissingDistrict() == district })
 	if isReported || district == c.file.District {
@@ -358,8 +392,9 @@ func (c *districtCheck) warnOfMissingDistrict(at, district string) {
 	diag.setMissingDistrict(district)
 }
 
-// warnOfMissingUnit warns that a role is bound to a unit that another district does not have. org is the
-// organisation of that district.
+// warnOfMissingUnit warns that a role is assigned to a unit that does not exist in another district. The warning lists
+// the valid units from org, the other district's organisation. The at parameter is the path of the assignment in the
+// district file.
 func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organisation.View) {
 	var ids []string
 	for _, existing := range org.Units() {
@@ -371,9 +406,13 @@ func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organi
 	diag.Warning = true
 }
 
-// boundUnits returns the path of a role's binding and its units. A binding under the procedure overrides the
-// district's. In either place, the binding of a role overrides that of its body. For a role without a binding it
-// returns the path of the procedure and no units.
+// boundUnits returns the units that the district file assigns to a role of the procedure. It also returns the location
+// of that assignment in the file, for diagnostics. If there is no assignment, it returns the location of the
+// procedure's entry, and no units.
+//
+// The procedure's own assignments are searched first, and then the district-wide ones. A role such as "head@kinh_te"
+// (the head of the department kinh_te) may be assigned by its full name or by its department. Within each of the two
+// lists, the full name takes precedence.
 func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path string, units []string) {
 	_, body := procedure.SplitRole(role)
 	scopes := [...]struct {
@@ -388,7 +427,7 @@ func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path
 		if i := indexOfBinding(scope.bindings, role); i >= 0 {
 			return scope.prefix + role, scope.bindings[i].Units
 		}
-		// A role that is not written rank@body has the body "", which must not match a binding with an empty key.
+		// For a role without "@", body is "", which must not match a binding with an empty key.
 		if i := indexOfBinding(scope.bindings, body); i >= 0 && body != "" {
 			return scope.prefix + body, organisation.UnitsOfBody(scope.bindings[i].Units, role, c.unit)
 		}
@@ -396,26 +435,26 @@ func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path
 	return pathOf(p), nil
 }
 
-// indexOfBinding returns the index of the binding of a role or a body, or -1.
 func indexOfBinding(bindings []organisation.Binding, name string) int {
 	return slices.IndexFunc(bindings, func(b organisation.Binding) bool { return b.Role == name })
 }
 
-// checkDependencies warns about dependency cycles (C42), including cycles through procedures
-// that only other districts run.
+// checkDependencies warns (C42) if a procedure in the district file and other procedures require each other's results.
+// An applicant who has none of those results can then never get one. The other procedures need not be listed in the
+// file, because another district may run them.
 func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 	versions := map[string]int{}
 	for _, p := range c.file.Procedures {
 		versions[p.Name] = p.Version
 	}
 	find := func(name string) *procedure.Machine {
-		machine, _ := procedures(name, versions[name]) // 0, the latest, for one that is not in the file
+		machine, _ := procedures(name, versions[name]) // version 0, the latest, if the file does not list the procedure
 		return machine
 	}
 
 	for _, p := range c.file.Procedures {
 		machine := find(p.Name)
-		// Check has reported an unknown procedure already.
+		// Check has already reported the unknown procedure.
 		if machine == nil {
 			continue
 		}
@@ -425,26 +464,31 @@ func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 	}
 }
 
-// acts reports whether a role holds or moves cases of the procedure. Other roles only
-// determine where a child case goes.
+// acts reports whether people in the role work on the procedure's own cases: they can open a case, be assigned a case
+// or perform a transition. Other roles only determine which unit receives a child case.
 func acts(m *procedure.Machine, role string) bool {
 	mayMake := func(trans *procedure.Transition) bool { return slices.Contains(trans.By, role) }
 	return holds(m, role) || mayMake(m.Open) ||
 		slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Transitions, mayMake) })
 }
 
-// holds reports whether a unit can hold a case of the procedure in this role.
+// holds reports whether a case of the procedure can be assigned to the role. That is true if the role owns a state, or
+// if a state allows its cases to be forwarded to the role.
 func holds(m *procedure.Machine, role string) bool {
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
 		return s.Owner == role || slices.Contains(s.ForwardTo, role)
 	})
 }
 
-// checkRoleNames checks that every role that the district binds or gives to an officer is among c.roles, which has
-// those of the procedures and those that any district may use. One that is in force may stay, for the cases of a
-// procedure that was dropped. A district may also name its bodies before any procedure needs them.
+// checkRoleNames catches misspelt roles in a district file. It records an error if the file gives a unit or officer a
+// role that is not in c.roles, the set of known roles.
+//
+// Two kinds of unknown name are allowed:
+//
+//   - a role that the district already uses, because open cases of a removed procedure may still need it;
+//   - a department or an outside office, because a district may assign it before adopting a procedure that uses it.
 func (c *districtCheck) checkRoleNames() {
-	if c.rolesIncomplete { // any name could be a role of the procedure that was not found
+	if c.rolesIncomplete { // any name could be a role of a procedure that is not known here
 		return
 	}
 
@@ -454,14 +498,15 @@ func (c *districtCheck) checkRoleNames() {
 		case c.roles[role]:
 		case role == organisation.ListKeeper:
 			diag := c.report(path, "the role «%s» was removed together with stored external cases; delete it here", role)
-			diag.Warning = c.isRoleInForce(role) // so that the file of an upgraded district still loads
+			diag.Warning = c.isRoleInForce(role) // only a warning if already in use, so that old files still load
 		case !c.isRoleInForce(role):
 			c.addError("C03", path, excerpt(role)).Hint = didYouMean(role, names)
 		}
 	}
 
 	for _, binding := range c.file.Roles {
-		// A district binds a body or another office once, possibly before it adopts a procedure that names it.
+		// Do not check the name of a department or of an office in another district. The district may assign it before
+		// adopting a procedure that uses the name.
 		if !c.isBody(binding) && !isAnotherOffice(binding) {
 			checkName("roles."+binding.Role, binding.Role)
 		}
@@ -471,7 +516,7 @@ func (c *districtCheck) checkRoleNames() {
 		for _, officer := range unit.Officers {
 			path := "units." + unit.ID + ".officers." + officer.ID
 			for i, role := range officer.Roles {
-				if len(officer.Roles) == 1 { // the only item of a list has the path of the list
+				if len(officer.Roles) == 1 { // the only item of a list has the same path as the list
 					checkName(path, role)
 				} else {
 					checkName(indexPath(path, i), role)
@@ -481,12 +526,14 @@ func (c *districtCheck) checkRoleNames() {
 	}
 }
 
-// isAnotherOffice reports whether a binding names a unit of another district, which is written DISTRICT:UNIT.
+// isAnotherOffice reports whether a role is assigned to at least one unit of another district. Such a unit is written
+// "district:unit".
 func isAnotherOffice(binding organisation.Binding) bool {
 	return slices.ContainsFunc(binding.Units, func(unit string) bool { return strings.Contains(unit, ":") })
 }
 
-// isRoleInForce reports whether the district, as it is in force, binds a role or gives it to an officer.
+// isRoleInForce reports whether the district's current configuration already uses the role, either by assigning it to
+// units district-wide or by giving it to an officer.
 func (c *districtCheck) isRoleInForce(role string) bool {
 	if c.current.BoundUnits("", role) != nil {
 		return true
@@ -496,8 +543,12 @@ func (c *districtCheck) isRoleInForce(role string) bool {
 	})
 }
 
-// isBody reports whether a binding can be that of a body: somebody in its units has a rank, and nobody has its
-// name as a role.
+// isBody guesses whether an item under "roles" in a district file names a department or agency (a body) instead of a
+// role. That key can hold both. For example, "kinh_te: [economy]" assigns the whole department kinh_te to a unit, and
+// so covers roles such as "head@kinh_te".
+//
+// The name counts as a body if no officer has it as a role, and the listed units have an officer with a standard rank
+// such as "head".
 func (c *districtCheck) isBody(binding organisation.Binding) bool {
 	hasRank := false
 	for _, unit := range c.file.Units {
@@ -513,12 +564,13 @@ func (c *districtCheck) isBody(binding organisation.Binding) bool {
 	return hasRank
 }
 
-// report records a C04 at path with a message of its own, formatted as by i18n.T.
+// report records an error with the generic code C04 and a custom message, formatted as by [i18n.T]. It returns the
+// recorded diagnostic, so that the caller can modify it, for example to make it a warning.
 func (c *districtCheck) report(path string, msg i18n.Msg, args ...any) *Diagnostic {
 	f := c.addError("C04", path)
 	f.Message = i18n.Rewordable(msg, args...)
 	return f
 }
 
-// pathOf returns the path of a procedure in a district file.
+// pathOf returns the YAML path of a procedure in a district file, such as "procedures.permit".
 func pathOf(p *organisation.Procedure) string { return "procedures." + p.Name }

@@ -9,9 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkStaffing checks that every duty of the procedure has an officer who can do it. A
-// vacancy is an error if the file introduces the version or the binding. If both are already
-// in force, it is a warning: officers do leave, and cases can wait.
+// checkStaffing checks that the district file provides officers for every role of a procedure that needs them. It also
+// warns if a separation-of-duties rule leaves nobody who can act.
+//
+// A vacancy is an error if the file changes the procedure's version or the role's units. Otherwise it is only a
+// warning, because officers do leave and cases can wait. It is always a warning if c.allowsVacancies is set.
 func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Machine) {
 	for _, role := range m.Roles {
 		at, units := c.boundUnits(p, role.Name)
@@ -30,16 +32,22 @@ func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Ma
 	c.checkSeparation(p, m)
 }
 
-// Staffing says which of the units that are bound to a role need an officer in that role.
+// Staffing says how many of the units that are assigned to a role must have an officer in that role: none, at least
+// one, or all.
 type Staffing uint8
 
 const (
-	inNoUnit   Staffing = iota // the role only says where a child case goes
-	inAnyUnit                  // it only makes moves
-	inEachUnit                 // it holds cases or requests, which would wait unseen in a vacant unit
+	inNoUnit  Staffing = iota // the role only selects the unit that receives a child case
+	inAnyUnit                 // the role performs transitions, but is never assigned a case
+	// the role is assigned cases or requests, which would wait unseen in a unit without an officer
+	inEachUnit
 )
 
-// staffingOf returns the staffing that a role of a procedure needs.
+// staffingOf returns how fully a role must be staffed for the procedure to work. A district may assign the role to
+// several units.
+//
+// If the role is assigned cases, each of those units needs an officer with the role. If the role only performs
+// transitions, one such unit is enough. Otherwise no officer is needed.
 func staffingOf(m *procedure.Machine, role string) Staffing {
 	holdsCases := func(m *procedure.Machine) bool { return holds(m, role) }
 	switch {
@@ -51,8 +59,11 @@ func staffingOf(m *procedure.Machine, role string) Staffing {
 	return inNoUnit
 }
 
-// VacantUnits returns those of a role's units that need an officer in it, and have none. A unit that find does not know
-// is taken to have one.
+// VacantUnits returns the units that still need an officer with the given role. The receiver says whether all of the
+// role's units, at least one, or none must have such an officer. The result is nil if that requirement is met.
+//
+// The units parameter lists the IDs of the role's units. The find function looks up a unit by ID. If it returns nil,
+// the unit is assumed to be staffed.
 func (s Staffing) VacantUnits(role string, units []string, find func(string) *organisation.Unit) []*organisation.Unit {
 	var vacant []*organisation.Unit
 	for _, id := range units {
@@ -68,7 +79,8 @@ func (s Staffing) VacantUnits(role string, units []string, find func(string) *or
 	return vacant
 }
 
-// reportVacant reports that no officer of a unit has a role that is bound to it.
+// reportVacant records an error, or a warning if isWarning is true, because a unit is assigned a role that none of its
+// officers has. The at parameter is the path of the assignment in the district file.
 func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, isWarning bool) {
 	advice := i18n.T("add an officer with this role, or bind another unit")
 	if len(unit.Officers) > 0 {
@@ -82,11 +94,11 @@ func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, i
 		advice = i18n.Rewordable("%s; until then, cases sent there will wait", advice)
 	}
 
-	rank, _ := procedure.SplitRole(role) // people have only the rank
+	rank, _ := procedure.SplitRole(role) // for the role "head@kinh_te", officers are listed only as "head"
 	c.report(at, "nobody in unit «%s» has role «%s»; %s", unit.ID, rank, advice).Warning = isWarning
 }
 
-// unit returns the unit of the file with this ID, or nil.
+// unit returns the unit with the given ID in the district file, or nil.
 func (c *districtCheck) unit(id string) *organisation.Unit {
 	for i := range c.file.Units {
 		if c.file.Units[i].ID == id {
@@ -96,22 +108,26 @@ func (c *districtCheck) unit(id string) *organisation.Unit {
 	return nil
 }
 
-// checkSeparation warns about a move with not_by that only one officer can make, if that officer can also make the
-// earlier move, after which no officer would be left for it. An event gets one warning, however many states have it.
+// checkSeparation warns if a district has too few officers for a procedure's separation-of-duties rules. Such a rule
+// (not_by) forbids the person who performed an earlier transition to perform a later one, for example to both draft and
+// approve.
+//
+// The warning is given if only one officer can perform the later transition, and that officer can also perform the
+// earlier one. A case could then get stuck. Each event is reported at most once.
 func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.Machine) {
 	reported := map[string]bool{}
 	for _, state := range m.States {
 		for _, transition := range state.Transitions {
-			// If the applicant may make the move too, the case can go on without the barred officer. A move of the
-			// parent case needs no such test, because it cannot have not_by.
+			// If the applicant may also perform the transition, the case can proceed without the excluded officer.
+			// Transitions by a parent case need no such test, because they cannot have not_by.
 			applicantMayMove := slices.Contains(transition.By, procedure.ByApplicant)
 			if len(transition.NotBy) == 0 || reported[transition.Event] || applicantMayMove {
 				continue
 			}
 
 			officers := c.officersForTransition(p, state, transition)
-			// With several officers, another can step in. With none, the trouble is a vacancy or a move that no officer
-			// makes, and not the separation of duties.
+			// With several officers, another officer can step in. With none, either the role is vacant or the
+			// transition is not meant for officers, so not_by is not the problem.
 			if len(officers) != 1 {
 				continue
 			}
@@ -127,14 +143,19 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 	}
 }
 
-// warnOfOnlyOfficer warns that the only officer who may make a move is barred from it after making an earlier one.
+// warnOfOnlyOfficer warns that a case can get stuck because too few officers share the work. A separation-of-duties
+// rule may forbid one person to both draft and approve, for example. If the only officer who may approve has also
+// drafted, nobody can approve.
+//
+// The transition and earlier parameters are the titles of the later and the earlier action.
 func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, transition, earlier i18n.Text) {
 	diag := c.report(pathOf(p), "only %s may take the transition «%s», so nobody can take it in a case where that officer also did «%s»; add another officer",
 		c.file.Mention(officer), transition, earlier)
 	diag.Warning = true
 }
 
-// titleOfEvent returns the title of an event that not_by names, which may be the opening.
+// titleOfEvent returns the display title of the named event, which may be the event that opens a case. The procedure's
+// list of events does not include the opening, so any name that is not in the list gets the opening's title.
 func titleOfEvent(m *procedure.Machine, name string) i18n.Text {
 	if event := m.Event(name); event != nil {
 		return event.Title
@@ -142,7 +163,8 @@ func titleOfEvent(m *procedure.Machine, name string) i18n.Text {
 	return m.Open.Title
 }
 
-// officersForEvent returns the officers who may make an event in some state.
+// officersForEvent returns the IDs of the officers in the district file whose roles let them perform the named event in
+// any state of the procedure. The result may contain duplicates.
 func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure.Machine, event string) []string {
 	if event == procedure.OpenEvent {
 		return c.officersForTransition(p, nil, m.Open)
@@ -157,8 +179,9 @@ func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure
 	return officers
 }
 
-// officersForTransition returns the officers whose roles allow them to make a move, sorted. s is nil
-// for the opening.
+// officersForTransition returns the IDs of the officers who may perform a transition, according to their roles in the
+// district file. The IDs are sorted and distinct. The parameter s is the transition's source state, or nil for the
+// transition that opens a case.
 func (c *districtCheck) officersForTransition(p *organisation.Procedure, s *procedure.State, transition *procedure.Transition) []string {
 	var officers []string
 	for _, role := range transition.By {
@@ -178,8 +201,11 @@ func (c *districtCheck) officersForTransition(p *organisation.Procedure, s *proc
 	return slices.Compact(officers)
 }
 
-// checkSuccessors reports units of this district, or of one that it continues, that the file
-// removes without a successor. Their open cases would have no holder.
+// checkSuccessors records an error if a new district file removes a unit without naming a successor (with the key
+// "succeeds"). The unit's open cases would otherwise have no assignee.
+//
+// It is called for the file's own district, and for each district that is merged into it. The district parameter names
+// the district to check, and the before parameter is its current organisation.
 func (c *districtCheck) checkSuccessors(district string, before *organisation.View) {
 	keptOrSucceeded := map[string]bool{}
 	for _, unit := range c.file.Units {
@@ -190,13 +216,13 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 	}
 
 	for _, unit := range before.Units() {
-		// The file may name a former unit by its plain ID, or as district:unit.
+		// The file may refer to a former unit by its plain ID, or as district:unit.
 		qualifiedID := district + ":" + unit.ID
 		if keptOrSucceeded[unit.ID] || keptOrSucceeded[qualifiedID] {
 			continue
 		}
 
-		// The message names a unit of a continued district in full, to show whose unit it was.
+		// If the unit belongs to a merged district, include that district's name in the message.
 		id := unit.ID
 		if district != c.file.District {
 			id = qualifiedID
@@ -206,15 +232,20 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 	}
 }
 
-// DistrictLookup returns the organisation that a district has in force and the personal
-// details of its officers. The view is nil for an unknown district.
+// DistrictLookup returns a district's current organisation, and the personal details of its officers by officer ID. The
+// view is nil for an unknown district.
 type DistrictLookup func(district string) (*organisation.View, map[string]organisation.Person)
 
-// checkContinued checks the districts that this one continues. Each must exist, and any other district that continues
-// it must be continued by this one too. Each of its units needs a successor, and no two people may share an ID.
+// checkContinued validates the key "continues" of a district file. That key lists the former districts that this
+// district replaces, for example after a merger. The rules are:
+//
+//   - each former district must exist, and be listed only once;
+//   - if another district has already replaced it, that other district must be listed too;
+//   - each of its units must be kept or have a successor;
+//   - no officer ID may refer to two different people.
 func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 	alreadyContinued := c.current.Continues()
-	// Begin with this district's officers in force, so that each continued district is compared with them too.
+	// Start with this district's current officers, so that each former district's officers are compared with them too.
 	posts := map[string]post{}
 	_, ownPeople := inForce(c.file.District)
 	c.checkSharedIDs(posts, c.file.District, c.current, ownPeople)
@@ -231,8 +262,8 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 			continue
 		}
 
-		// A district can have only one successor, which may be this one, from an earlier load. Another successor is
-		// no obstacle if this district continues that one too.
+		// A district can have only one successor. That may already be this district, from an earlier load. A different
+		// successor is allowed only if this district replaces that successor too.
 		successor := before.ContinuedBy()
 		hasOtherSuccessor := successor != "" && successor != c.file.District
 		if hasOtherSuccessor && !slices.Contains(c.file.Continues, successor) {
@@ -242,8 +273,8 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		}
 
 		c.checkSuccessors(name, before)
-		// The IDs of a district are checked only by the load that merges it. After that its file cannot be loaded any
-		// more, so a later change to a person's name or login here would cause a clash that could not be mended there.
+		// Compare officer IDs only once, when the districts are first merged. The former district's data can never
+		// change afterwards, so renaming an officer here would cause a clash that nobody could fix.
 		if !slices.Contains(alreadyContinued, name) {
 			c.checkSharedIDs(posts, name, before, people)
 			c.checkReusedIDs(at, name, people)
@@ -251,15 +282,18 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 	}
 }
 
-// post is an officer's district and personal details there.
+// post records the district in which an officer ID is used, and the personal details that the ID has there.
 type post struct {
 	district string
 	organisation.Person
 }
 
-// checkSharedIDs adds the officers of a district to posts. An ID must mean one person in all
-// logs of a ward, so it reports an ID that two districts use, unless both give the same name
-// and login. A name alone proves nothing, because many people share one. It stops at the first such ID.
+// checkSharedIDs checks that merging districts does not give two different people the same officer ID. It is called
+// once for each district in the merger. The posts map holds the officers seen so far by ID, and the given district's
+// officers are added to it.
+//
+// An ID that two districts use is an error unless both give the same non-empty name and login. The name alone is not
+// enough, because many people share a name. Only the district's first clash is reported.
 func (c *districtCheck) checkSharedIDs(
 	posts map[string]post, district string, org *organisation.View, people map[string]organisation.Person,
 ) {
@@ -268,22 +302,26 @@ func (c *districtCheck) checkSharedIDs(
 			here := post{district, people[officer.ID]}
 			earlier := posts[officer.ID]
 
-			// An ID that comes up again within one district is the same person.
+			// An ID that occurs twice within one district is the same person.
 			isShared := earlier.district != "" && earlier.district != district
 			hasNameAndLogin := here.Name != "" && here.Login != ""
 			isSamePerson := hasNameAndLogin && earlier.Name == here.Name && earlier.Login == here.Login
 			if isShared && !isSamePerson {
 				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file",
 					officer.ID, earlier.district, district)
-				return // one such long message explains the remedy for the other IDs too
+				return // the message is long, and its advice applies to the other IDs too
 			}
 			posts[officer.ID] = here
 		}
 	}
 }
 
-// checkReusedIDs reports an ID that the file gives to a different person than a newly
-// continued district did. That person would inherit the other's cases and history.
+// checkReusedIDs prevents a merger of districts from giving an officer's ID to a different person, who would inherit
+// that officer's cases and history. It records an error for such an ID in the district file. Two people count as the
+// same if they have the same name or the same login.
+//
+// The district parameter names the district that is being absorbed, and the before parameter holds its officers by ID.
+// The at parameter is the path in the file at which errors are reported.
 func (c *districtCheck) checkReusedIDs(at, district string, before map[string]organisation.Person) {
 	people := c.file.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {

@@ -1,20 +1,22 @@
 package source
 
-// File is a procedure file or a district file.
+// File is the YAML text of a procedure to publish, or of a district's configuration to load.
 type File struct {
 	// Name identifies the file in error messages, such as "ward.yaml".
 	Name string
 	Text []byte
-	// Beside finds the files that this one refers to: procedures, and a district's own calendar.
-	// It may be nil.
+	// Beside finds the procedure and calendar files that this file refers to, typically in the same folder. It may be
+	// nil.
 	Beside Lookup
-	// IsNational applies the rule of the shared catalogue: every state has the status code that the
-	// national portal shows (C44). Only the operator may skip this rule, unless the procedure has
-	// no Vietnamese texts.
+	// IsNational matters only when the server's operator publishes a procedure. Other publishers must give every state
+	// a status code for Viet Nam's national portal (C44). The operator is exempt from that rule unless IsNational is
+	// true. The rule never applies to a procedure without Vietnamese text.
 	IsNational bool
 }
 
-// Lookup returns a file by the name of what it declares, and nil bytes or an error if there is
-// none. It may be called concurrently. For a district file it is first called with NAME@VERSION,
-// which it may answer with a *source.DuplicateError.
+// Lookup returns the contents of the file that declares the named procedure or calendar. If there is no such file, it
+// returns nil bytes or an error. It may be called concurrently.
+//
+// When a district file is loaded, each procedure is first looked up as NAME@VERSION, and then by its name alone. A
+// Lookup may return a *[DuplicateError] if two files declare the same version.
 type Lookup func(name string) ([]byte, error)

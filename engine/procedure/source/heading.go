@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Heading is what a list shows of a procedure.
+// Heading holds the basic details of a procedure that are shown in lists. [ReadHeading] extracts them without compiling
+// the procedure.
 type Heading struct {
 	Name         string
 	Version      int
@@ -19,13 +20,14 @@ type Heading struct {
 	Level        string
 	Title        i18n.Text
 	Sector       i18n.Text
-	Decision     string        // as in [procedure.Legal]
-	From         calendar.Date // likewise
+	Decision     string        // the official decision that published the procedure
+	From         calendar.Date // the first date on which this version is valid
 	Confidential bool
 }
 
-// HasCodeOf reports whether two procedures share a national code at one level. A procedure without a level counts as a
-// commune's. A code also matches itself with a province's suffix, as in "1.000001.H05".
+// HasCodeOf reports whether two procedures have the same level of government and share a code in Viet Nam's national
+// register of procedures. An empty Level means "commune". A code also matches the same code with a province's suffix,
+// so "1.000001" matches "1.000001.H05".
 func (h Heading) HasCodeOf(other Heading) bool {
 	isSameLevel := cmp.Or(h.Level, "commune") == cmp.Or(other.Level, "commune")
 	if h.Code == "" || other.Code == "" || !isSameLevel {
@@ -42,12 +44,14 @@ func (h Heading) HasCodeOf(other Heading) bool {
 	return false
 }
 
-// headingKeys are the top-level keys that make up a Heading.
+// headingKeys are the top-level YAML keys from which a [Heading] is read.
 var headingKeys = []string{"procedure", "version", "code", "level", "title", "sector", "legal", "confidential"}
 
-// ReadHeading returns the heading of a procedure file that has no errors. It parses only the lines
-// of these keys if it can, which is many times faster than [Read]. For an invalid file the result
-// may be incomplete.
+// ReadHeading returns the name, version, title and other basic details of a procedure file. It reports no errors, and
+// the result may be incomplete if the file is invalid.
+//
+// It is many times faster than [Read], because it parses only the lines that hold those details. It falls back on Read
+// if those lines have a problem, or lack the name, version or title.
 func ReadHeading(b []byte) Heading {
 	def := &procedure.Definition{}
 	r, _ := decodeFile("", headingLines(b), headerKeys(def))
@@ -69,8 +73,9 @@ func ReadHeading(b []byte) Heading {
 	}
 }
 
-// headingLines returns the lines of the heading's keys. It returns none if a top-level key has anything but the letters
-// a to z and underscores, such as a quotation mark or a brace, since the file may then be laid out in some other way.
+// headingLines returns only those lines of a procedure file that belong to the [headingKeys], so that [ReadHeading] has
+// less to parse. It returns nil if a top-level key has any character other than a to z and underscore. Such a file may
+// use a YAML layout that cannot be filtered line by line.
 func headingLines(b []byte) (lines []byte) {
 	isForeignToKey := func(c rune) bool { return (c < 'a' || c > 'z') && c != '_' }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Hints that are added to a message when the likely mistake is known.
+// Hints that are appended to a diagnostic when the author's likely mistake is known.
 var (
 	hintEncoding    = i18n.T("save the file as UTF-8")
 	hintHidden      = i18n.T("there is an invisible character here; retype the text")
@@ -41,7 +41,8 @@ func hintDidYouMean(name string) i18n.Text {
 	return i18n.T("did you mean «%s»?", name)
 }
 
-// hintQuote suggests how to write an ambiguous value.
+// hintQuote returns advice on how to rewrite an ambiguous unquoted value, such as yes, null or 1_000. YAML parsers
+// interpret such values differently.
 func hintQuote(s string) i18n.Text {
 	asText := `"` + s + `"`
 	switch strings.ToLower(s) {
@@ -58,22 +59,23 @@ func hintQuote(s string) i18n.Text {
 	return i18n.T("write %s", `"`+excerpt(s)+`"`)
 }
 
-// textHint guesses why a value is not of the form "Vietnamese | English".
+// textHint returns advice on how to fix a YAML value that is not a valid bilingual text of the form "Vietnamese |
+// English". It returns the zero Text if it cannot guess the mistake.
 func (r *reader) textHint(n *node) i18n.Text {
 	withPlainSpaces := strings.ReplaceAll(n.text, "\u00a0", " ")
 	hasNoBreakSpaceAtBar := strings.Contains(withPlainSpaces, " | ") && !strings.Contains(n.text, " | ")
 
-	// Only one hint is shown. The last two look at the bars alone, so the more specific causes come before them.
+	// Only one hint is shown, so test the specific causes first. The last two tests only count the | characters.
 	switch {
 	case n.splitByComma:
 		return hintComma
-	case n.kind == mapNode || n.kind == listNode: // YAML reads an unquoted text in [ ] or { } as a list or a map
+	case n.kind == mapNode || n.kind == listNode: // YAML reads unquoted text in [ ] or { } as a list or a map
 		return hintBracket
 	case strings.Contains(n.text, "\n"):
 		return hintLines
 	case hasNoBreakSpaceAtBar:
 		return hintBarNoBreak
-	case n.plain && r.trailingComment(n) != "": // outside quotes, YAML takes " #" for the start of a comment
+	case n.plain && r.trailingComment(n) != "": // outside quotes, " #" starts a YAML comment
 		return hintHash
 	case strings.Count(n.text, " | ") > 1:
 		return hintBars
@@ -83,7 +85,7 @@ func (r *reader) textHint(n *node) i18n.Text {
 	return i18n.Text{}
 }
 
-// trailingComment returns the comment that follows n on its line, or "".
+// trailingComment returns the text of the YAML comment that follows n on the same line, or "" if there is none.
 func (r *reader) trailingComment(n *node) string {
 	line := []rune(r.line(n.pos.Line))
 	start := max(n.pos.Col-1, 0)
@@ -95,7 +97,7 @@ func (r *reader) trailingComment(n *node) string {
 	return comment
 }
 
-// line returns line i of the file, counted from 1, or "".
+// line returns line i of the file, counting from 1, or "" if i is out of range.
 func (r *reader) line(i int) string {
 	if i < 1 || i > len(r.lines) {
 		return ""
@@ -103,7 +105,8 @@ func (r *reader) line(i int) string {
 	return r.lines[i-1]
 }
 
-// syntaxHint guesses the mistake in the line on which the parser stopped.
+// syntaxHint returns advice on how to fix a YAML syntax error at the given position. It looks for common mistakes on
+// that line, such as tabs or missing quotes, and returns the zero Text if it finds none.
 func (r *reader) syntaxHint(at Position) i18n.Text {
 	line := r.line(at.Line)
 	indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
@@ -111,7 +114,7 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 		return hintTab
 	}
 
-	// The other hints are for a line with a value, which follows the dash of an item and the key.
+	// The remaining hints concern the line's value, so skip any list dash and key.
 	value := strings.TrimLeft(line, " -")
 	if _, afterKey, hasKey := strings.Cut(value, ": "); hasKey {
 		value = strings.TrimLeft(afterKey, " ")
@@ -129,7 +132,7 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 		return hintUnclosed
 	case opensWithBracket && endsWithBracket: // a real list or map, in which a colon is normal
 		return i18n.Text{}
-	case opensWithBracket: // more follows the closing bracket, as in "[Draft] Permit", so a text was probably meant
+	case opensWithBracket: // text follows the closing bracket, as in "[Draft] Permit", so a string was probably meant
 		return hintBracket
 	case strings.ContainsRune("!%&*@`|>", first): // YAML reserves these at the start of a value
 		return hintSpecialMark
@@ -139,13 +142,14 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 	return i18n.Text{}
 }
 
-// hasUnclosedBracket reports whether s opens more brackets than it closes, outside quotes.
+// hasUnclosedBracket reports whether a line of YAML has more opening than closing brackets and braces. It ignores
+// quoted text.
 func hasUnclosedBracket(s string) bool {
 	depth := 0
 	openQuote := rune(0)
 	previous := ' '
 	for _, c := range s {
-		// A quotation mark inside a word, such as an apostrophe, opens nothing.
+		// A quotation mark inside a word, such as an apostrophe, does not start a quoted string.
 		startsWord := strings.ContainsRune(" [{,", previous)
 		previous = c
 
@@ -165,13 +169,15 @@ func hasUnclosedBracket(s string) bool {
 	return depth > 0
 }
 
-// hintFor returns a hint for a fault of Compile: the nearest valid name, or that a related
-// procedure is among the broken ones.
+// hintFor returns advice to append to a diagnostic from [procedure.Compile], or the zero Text. For a misspelt name, it
+// suggests the closest valid name. For a reference to another procedure, it points out if that procedure's own file has
+// errors. The broken set holds the names of the procedures with such errors.
 func hintFor(d *procedure.Definition, f procedure.Diagnostic, broken map[string]bool) i18n.Text {
 	switch {
 	case f.Code == "C03": // an undeclared name
 		return didYouMean(f.Args[0], candidates(d, f))
-	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "): // a list of the valid words, not a description
+	// Suggest a word only if Args[1] is a list of the valid words, and not a bilingual description.
+	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "):
 		return didYouMean(f.Args[0], strings.Split(f.Args[1], ", "))
 	case f.Code == "C34" && f.Cause == "missing" && broken[f.Args[0]]: // the procedure of a child case
 		return hintChild
@@ -181,12 +187,15 @@ func hintFor(d *procedure.Definition, f procedure.Diagnostic, broken map[string]
 	return i18n.Text{}
 }
 
-// candidates returns the names to suggest where a C03 fault found an unknown one. Its cause tells the kind of name.
+// candidates returns the names that would have been valid where the procedure file uses an undeclared name. They are
+// used for a "did you mean" hint. The diagnostic f must have code C03, and f.Cause says which kind of name was
+// expected.
 func candidates(def *procedure.Definition, f procedure.Diagnostic) (names []string) {
 	keys := strings.Split(f.Path, ".")
-	keys = keys[max(len(keys)-2, 0):] // the key, perhaps with the number of an item
+	keys = keys[max(len(keys)-2, 0):] // keep the last two parts, because a list index may follow the key
 
-	// The cause "owner" gets no names. There the author has written a word of waits_for, as its message explains.
+	// There is no case for the cause "owner". That cause means that the author wrote a value of waits_for, such as
+	// "applicant", in place of a role. The message explains that mistake, so no suggestion is needed.
 	switch f.Cause {
 	case "state":
 		for _, state := range def.States {
@@ -196,7 +205,7 @@ func candidates(def *procedure.Definition, f procedure.Diagnostic) (names []stri
 		for _, role := range def.Roles {
 			names = append(names, role.Name)
 		}
-		// These keywords are valid under by, but not in the other places of a role, such as owner.
+		// These keywords are valid under "by", but not in other places that take a role, such as "owner".
 		if slices.Contains(keys, "by") {
 			names = append(names, procedure.ByAssignee, procedure.ByApplicant, procedure.ByParent, procedure.ByProgram)
 		}
@@ -221,11 +230,11 @@ func candidates(def *procedure.Definition, f procedure.Diagnostic) (names []stri
 		for _, document := range def.Documents {
 			names = append(names, document.Name)
 		}
-		// These keywords are valid under needs, but not among the values that are passed to a child.
+		// These keywords are valid under "needs", but not among the values that are passed to a child case.
 		if slices.Contains(keys, "needs") {
 			names = append(names, procedure.NeedReason, procedure.NeedLacks)
 		}
-		fallthrough // a move may also need a field
+		fallthrough // a transition may also need a field
 	case "field":
 		for _, field := range def.Data {
 			names = append(names, field.Name)
@@ -234,7 +243,8 @@ func candidates(def *procedure.Definition, f procedure.Diagnostic) (names []stri
 	return names
 }
 
-// didYouMean suggests the candidate nearest to an unknown name, if one is near enough.
+// didYouMean returns a hint that suggests the candidate most similar to a misspelt name. It returns the zero Text if no
+// candidate is similar enough.
 func didYouMean(name string, candidates []string) i18n.Text {
 	if best := nearest(name, candidates); best != "" {
 		return hintDidYouMean(best)
@@ -242,18 +252,18 @@ func didYouMean(name string, candidates []string) i18n.Text {
 	return i18n.Text{}
 }
 
-// nearest returns the candidate, other than name itself, with the smallest edit distance from name. It returns "" if
-// all differ in more than a third of its letters, or if name is longer than maxName. Ties go to the first in
-// alphabetical order.
+// nearest returns the candidate that a misspelt name most likely stands for, such as "owner" for "ownr". It chooses the
+// smallest edit distance, breaks ties alphabetically, and never returns name itself. It returns "" if the smallest
+// distance exceeds a third of the name's length, or if the name is longer than maxName.
 func nearest(name string, candidates []string) string {
 	length := utf8.RuneCountInString(name)
-	// The cost of a distance grows with the length of the name, which comes from the file.
+	// The name comes from an untrusted file, and the edit distance is expensive for long names.
 	if length > maxName {
 		return ""
 	}
 
 	best := ""
-	bestDistance := length/3 + 1 // the smallest distance that is too far
+	bestDistance := length/3 + 1 // the smallest distance that is too large to suggest
 	for _, candidate := range candidates {
 		// Suggesting the name that was just rejected would not help.
 		if candidate == name {
@@ -261,7 +271,7 @@ func nearest(name string, candidates []string) string {
 		}
 
 		distance := i18n.Distance(name, candidate)
-		// Until there is a best, bestDistance is the distance that is too far, and equalling it wins nothing.
+		// Before the first match, bestDistance is too large to suggest, so a candidate at that distance must not win.
 		winsTie := distance == bestDistance && best != "" && candidate < best
 		if distance < bestDistance || winsTie {
 			best = candidate
@@ -271,7 +281,7 @@ func nearest(name string, candidates []string) string {
 	return best
 }
 
-// syntaxErrors are the parser's messages that the catalogues translate. Other messages stay in English.
+// syntaxErrors lists the YAML parser's error messages that have translations. Other messages are shown in English.
 var syntaxErrors = []i18n.Msg{
 	"mapping value is not allowed in this context",
 	"value is not allowed in this context",
@@ -298,11 +308,12 @@ var syntaxErrors = []i18n.Msg{
 	"the YAML cannot be parsed",
 }
 
-// translateSyntaxError returns the parser's message as "Vietnamese | English", the argument of
-// C00.
+// translateSyntaxError converts an English error message from the YAML parser to the form "Vietnamese | English". The
+// result is the argument of the diagnostic for invalid YAML (C00). A message without a translation is quoted in English
+// in both parts.
 func translateSyntaxError(message string) string {
 	shown := strings.ReplaceAll(message, "\t", "\\t")
-	shown = strings.ReplaceAll(shown, " | ", " ") // it would be read as the bar between the languages
+	shown = strings.ReplaceAll(shown, " | ", " ") // " | " would be mistaken for the separator between the languages
 	shown = excerpt(shown)
 
 	translated := i18n.T("syntax_error::%s", shown)

@@ -5,13 +5,16 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
-// IndicatorSet reads an indicator framework. file is used only in error messages. check finds the errors
-// that need knowledge of the detectors; its types are finding.IndicatorSetData and finding.Fault. Most
-// programs want report.ReadIndicatorSet instead. The error is an *Error with all problems. The keys are:
+// IndicatorSet parses a YAML file of indicators, the rules that detect problems in cases and compute statistics. Most
+// programs should call report.ReadIndicatorSet instead.
+//
+// The file name is used only in error messages. The check function validates the parsed data, for example each
+// detector's parameters. Its types are available as finding.IndicatorSetData and finding.Diagnostic. If the file is
+// invalid, the error is an *[Error] that lists the problems. The keys are:
 //
 //	language: 1
-//	framework: standard               # name
-//	edition: "2026-12"                # of the data
+//	framework: standard               # the indicator set's name
+//	edition: "2026-12"                # the version of the data
 //	title: Vietnamese | English
 //	source: [where the data comes from]
 //	manifestations:                   # kinds of conduct that an authority has named
@@ -19,16 +22,16 @@ import (
 //	indicators:
 //	  ping-pong:
 //	    title: Trả qua trả lại | Thrown back and forth
-//	    detector: rallies             # the detector, and below its parameters
+//	    detector: rallies             # the pattern to detect; "with" gives its parameters
 //	    with: {level: unit, returns: 2, worked: 3}
 //	    says: "{units}: {count} lần | {units}: {count} times"
 //	    severity: serious             # serious, warning, note
 //	    measures: [W16]
 //	  on-time:
 //	    title: Đúng hạn | On time
-//	    reading: on-time              # instead of a detector: what is counted
+//	    reading: on-time              # the statistic to compute, instead of a detector
 //	    with: {among: settled}
-//	    says: Trong số đã giải quyết | Of those settled
+//	    says: Trong số đã giải quyết | Of those resolved
 func IndicatorSet(file string, b []byte, check func(indicator.Data) []indicator.Diagnostic) (d indicator.Data, err error) {
 	r, _ := decodeFile(file, b, indicatorSetKeys(&d))
 	if err := r.diagnostics.sorted().Err(); err != nil {
@@ -82,7 +85,8 @@ func indicatorKeys(x *indicator.Indicator, name string) mapping {
 	}
 }
 
-// parameter decodes a number or a string. The detector interprets it.
+// parameter returns a decoder that stores one parameter of an indicator (a rule that detects problems in cases) in p.
+// The YAML value must be an integer or a string. It is stored as text, and interpreted later.
 func parameter(p *indicator.Parameter, name string) decoder {
 	p.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {

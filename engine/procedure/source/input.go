@@ -8,9 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file reads the keys of fields and documents that say what a form accepts. Compile checks their meaning.
+// This file parses the keys that restrict what a form accepts for a field or document. [procedure.Compile] checks their
+// meaning.
 
-// The expected values that C04 messages quote, in the form that the arguments of a fault have.
+// Descriptions of valid values, which complete the message "expected ..." of an invalid-value error (C04). Each has the
+// form "Vietnamese | English".
 var (
 	wantBound   = i18n.T("a number, such as 12 or 0.5").String()
 	wantSize    = i18n.T("a size such as «5 MB» or «500 KB»").String()
@@ -18,19 +20,20 @@ var (
 )
 
 var (
-	// plainNumber matches a number that every YAML reader reads alike, with or without a sign and a fraction.
+	// plainNumber matches a decimal number that all YAML parsers read in the same way, such as 12, -3 or 0.5.
 	plainNumber = regexp.MustCompile(`^-?(?:0|[1-9]\d{0,17})(?:\.\d{1,18})?$`)
-	// sizeForm matches the size of a file, and captures its number and its unit.
+	// sizeForm matches a file size such as "5 MB", and captures the number and the unit.
 	sizeForm = regexp.MustCompile(`^([1-9]\d{0,8}) ?(KB|MB)$`)
 )
 
-// isBound reports whether a path is that of a field's min or max.
+// isBound reports whether a YAML path refers to the minimum or maximum of a field, as "data.area.min" does.
 func isBound(path string) bool {
 	key := lastKey(path)
 	return (key == "min" || key == "max") && parentPath(parentPath(path)) == "data"
 }
 
-// bound reads the min or the max of a field.
+// bound parses the minimum or maximum of a field, and returns the number as text. If the value is not a plain decimal
+// number, bound records an error and returns "".
 func (r *reader) bound(n *node, path string) string {
 	if n.kind == invalidNode || !plainNumber.MatchString(n.text) {
 		r.expected(n, path, wantBound)
@@ -39,10 +42,12 @@ func (r *reader) bound(n *node, path string) string {
 	return n.text
 }
 
-// pattern reads the pattern of a field. Without quotes, YAML takes one such as [0-9] for a list.
+// pattern reads a field's regular expression as a string. Its error message recommends quotes, because YAML reads an
+// unquoted pattern such as [0-9] as a list.
 func (r *reader) pattern(n *node, path string) string { return r.str(n, path, wantPattern) }
 
-// fileTypes reads the value of accept. An empty list is a fault, because it would mean the default and not "none".
+// fileTypes parses a document's key "accept", which lists the file types that may be uploaded. It records an error for
+// an empty list, which would look like "no types" but would select the default types.
 func (r *reader) fileTypes(n *node, path string) []procedure.FileType {
 	if n.kind == listNode && len(n.items) == 0 {
 		r.expected(n, path, wantSet)
@@ -55,7 +60,8 @@ func (r *reader) fileTypes(n *node, path string) []procedure.FileType {
 	return types
 }
 
-// size reads the value of max_size.
+// size parses a document's maximum file size, such as "5 MB" or "500 KB". If the value is invalid, size records an
+// error and returns 0.
 func (r *reader) size(n *node, path string) procedure.Size {
 	parts := sizeForm.FindStringSubmatch(n.text)
 	if parts == nil {
@@ -63,7 +69,7 @@ func (r *reader) size(n *node, path string) procedure.Size {
 		return 0
 	}
 
-	amount, _ := strconv.Atoi(parts[1]) // it has at most nine digits
+	amount, _ := strconv.Atoi(parts[1]) // cannot fail, because sizeForm allows at most nine digits
 	if parts[2] == "KB" {
 		return procedure.Size(amount) * procedure.KB
 	}

@@ -13,20 +13,25 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// budget reads the value of within: a limit, a list of guarded limits, or a reason. want describes the expected
-// value in a fault. It is wantReason for a state or a step, which may also have "as NAME" or a share of the total.
+// budget parses the key "within", which gives the time allowed for a timer, state or step. The value is a time limit, a
+// list of limits with conditions, or a sentence that explains why there is no limit.
+//
+// The want parameter describes the valid values in error messages. It also tells timers from states: callers pass
+// wantReason for a state or step, which allows two more forms:
+//
+//   - "as NAME", which reuses the limit of another state or timer;
+//   - a share of the total time, such as "8 of 40 working hours".
 func (r *reader) budget(n *node, path, want string) procedure.BudgetDef {
 	if n.kind == listNode {
 		return procedure.BudgetDef{Limits: r.limits(n, path)}
 	}
 
-	// Only a state or a step may share the time of another, or have a share of the total.
 	isOfState := want == wantReason
 	if isOfState {
 		name, isShared := strings.CutPrefix(n.text, "as ")
-		// "as" with an impossible name is read below, as a reason or as an invalid limit.
+		// If the name is invalid, the value is parsed below as an explanation or reported as an invalid limit.
 		isValidName := name != "" && len(name) <= maxName
-		// A reason for having no limit may begin with "as" too.
+		// An explanation for having no limit may also begin with "as".
 		if isShared && isValidName && !isProse(n) {
 			return procedure.BudgetDef{As: name}
 		}
@@ -40,26 +45,28 @@ func (r *reader) budget(n *node, path, want string) procedure.BudgetDef {
 	}
 
 	limit, ok := r.limit(n, path, want)
-	if !ok { // the fault is recorded
+	if !ok { // r.limit has recorded the error
 		return procedure.BudgetDef{}
 	}
 	return budgetOfLimit(limit)
 }
 
-// budgetOfLimit returns the allowance that has one limit, without a guard.
+// budgetOfLimit returns a time budget that consists of one unconditional limit.
 func budgetOfLimit(limit sla.Limit) procedure.BudgetDef {
 	return procedure.BudgetDef{Limits: []procedure.LimitDef{{Limit: limit}}}
 }
 
-// limits reads a list whose items are limits or maps {when, within}.
+// limits parses a list of alternative time limits. Each item is either a plain limit, or a map that gives a condition
+// ("when") and a limit ("within").
 func (r *reader) limits(n *node, path string) []procedure.LimitDef {
-	// An empty list would otherwise pass for an absent key.
+	// Report an empty list, because it would otherwise be treated like a missing key.
 	if len(n.items) == 0 {
 		r.expected(n, path, wantLimit)
 	}
 
 	var list []procedure.LimitDef
-	// n is a list, but oneOrList gives a single item the path of the list, as the compiler's faults do.
+	// n is always a list. Use oneOrList anyway, because it gives a lone item the list's own path, as the compiler's
+	// diagnostics do.
 	r.oneOrList(n, path, func(item *node, at string) {
 		if item.kind != mapNode {
 			if limit, ok := r.listedLimit(item, at); ok {
@@ -70,7 +77,7 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 
 		var guarded procedure.LimitDef
 		guardedLimitKeys(&guarded).decode(r, item, at)
-		// The limit is zero if within is missing or invalid. An invalid one has been reported already.
+		// The limit is zero if "within" is missing or invalid. An invalid value has already been reported.
 		if guarded.Limit == (sla.Limit{}) && !r.hasDiagnostic(at, at+".within") {
 			r.addError("C04", at, "within", wantLimit)
 		}
@@ -86,8 +93,11 @@ func guardedLimitKeys(d *procedure.LimitDef) mapping {
 	}
 }
 
-// listedLimit reads one limit of a list, and reports whether it is valid. It may be a share of the total, which
-// Compile refuses anywhere but in a state.
+// listedLimit parses one item of a list of alternative time limits. If the item is invalid, it records an error and
+// returns false.
+//
+// Unlike [reader.limit], it also accepts a share of the total time, such as "8 of 40 working hours". The compiler
+// checks later whether a share is allowed in that place.
 func (r *reader) listedLimit(n *node, path string) (sla.Limit, bool) {
 	if share, ok := parseShare(n.text); ok {
 		return share, true
@@ -95,7 +105,9 @@ func (r *reader) listedLimit(n *node, path string) (sla.Limit, bool) {
 	return r.limit(n, path, wantLimit)
 }
 
-// limit reads one limit and reports whether it is valid.
+// limit parses a time limit such as "5 working days", or "until FIELD" for a date that is stored in the case. If the
+// value is invalid, limit records an error and returns false. The want parameter describes the valid values for that
+// error message.
 func (r *reader) limit(n *node, path, want string) (sla.Limit, bool) {
 	if n.kind == textNode {
 		field, isUntil := strings.CutPrefix(n.text, "until ")
@@ -111,7 +123,7 @@ func (r *reader) limit(n *node, path, want string) (sla.Limit, bool) {
 	return sla.Limit{}, false
 }
 
-// parseLimit is [calendar.ParseLimit] for callers that do not need to know why s is no limit.
+// parseLimit is like [calendar.ParseLimit], but returns false instead of an error.
 func parseLimit(s string) (calendar.Limit, bool) {
 	limit, err := calendar.ParseLimit(s)
 	if err != nil {
@@ -120,7 +132,8 @@ func parseLimit(s string) (calendar.Limit, bool) {
 	return limit, true
 }
 
-// parseShare parses a share of the total: "40 of 80 working hours", or "rest of the total".
+// parseShare parses a step's time limit that is expressed as a share of the case's total time. The valid forms are like
+// "40 of 80 working hours" and "rest of the total". It returns false for any other text.
 func parseShare(s string) (sla.Limit, bool) {
 	rest := sla.Limit{IsRest: true}
 	if s == rest.String() {
@@ -135,8 +148,8 @@ func parseShare(s string) (sla.Limit, bool) {
 	return sla.Limit{Limit: part, Of: sum.N}, isValid
 }
 
-// resolveShared gives each state that says "within: as NAME" the limits of that timer or state.
-// Compile reports a state that is left without any.
+// resolveShared resolves "within: as NAME" in the states of a procedure. Each such state gets the time limits of the
+// timer or state with that name. If the name is unknown, the state gets no limits, and the compiler reports that later.
 func resolveShared(d *procedure.Definition) {
 	limitsOf := map[string][]procedure.LimitDef{}
 	for _, timer := range d.Timers {
@@ -153,7 +166,8 @@ func resolveShared(d *procedure.Definition) {
 	}
 }
 
-// copiedTimerLimits returns an error for each state that says "within: as TIMER".
+// copiedTimerLimits returns an error (C72) for each state that copies a timer's limit with "within: as TIMER". Such a
+// state gets the timer's whole limit afresh, so a case could be late although none of its steps is late.
 func copiedTimerLimits(d *procedure.Definition) (diags []procedure.Diagnostic) {
 	for _, state := range d.States {
 		name := state.Within.As
@@ -166,7 +180,8 @@ func copiedTimerLimits(d *procedure.Definition) (diags []procedure.Diagnostic) {
 	return diags
 }
 
-// warnings reads warn_at: one warning or a list.
+// warnings parses the key "warn_at", which says when to warn about a deadline. The value is one item or a list of
+// items, such as "50%" or "3 days before".
 func (r *reader) warnings(n *node, path string) (list []sla.Warning) {
 	r.oneOrList(n, path, func(v *node, at string) {
 		if w, ok := parseWarning(v.text); ok && v.kind == textNode {
@@ -178,7 +193,8 @@ func (r *reader) warnings(n *node, path string) (list []sla.Warning) {
 	return list
 }
 
-// parseWarning parses "50%", "3 days before" or "1 day after"; in Vietnamese, "trước" and "sau".
+// parseWarning parses the time at which to warn about a deadline, such as "50%", "3 days before" or "1 day after". It
+// also accepts the Vietnamese words "trước" (before) and "sau" (after). It returns false if s is invalid.
 func parseWarning(s string) (sla.Warning, bool) {
 	digits, isPercentage := strings.CutSuffix(s, "%")
 	if isPercentage && isDecimal(digits) && len(digits) <= 3 {
@@ -194,7 +210,9 @@ func parseWarning(s string) (sla.Warning, bool) {
 	return sla.Warning{Limit: limit, After: after}, isLimit && isKnownWord
 }
 
-// expectedLimit reports a value that is not a limit, with a hint about what to write instead.
+// expectedLimit records an error because n is not a valid time limit, and adds a hint if the mistake is a common one.
+// The want parameter describes the valid values for the message. An invalid node is skipped, because the parser has
+// already reported it.
 func (r *reader) expectedLimit(n *node, path, want string) {
 	if n.kind != invalidNode {
 		n.reported = true
@@ -202,8 +220,12 @@ func (r *reader) expectedLimit(n *node, path, want string) {
 	}
 }
 
-// isProse reports whether a value that could be a limit is meant as a reason: it is in two
-// languages, was split by a comma, or looks like a sentence.
+// isProse reports whether a YAML value looks like a sentence and not like a time limit. In place of a limit, a
+// procedure may explain why there is none, as in "It may be collected at any time". isProse tells such an explanation
+// from a mistyped limit.
+//
+// A bilingual text ("Vietnamese | English") always counts as a sentence. So does a text that YAML has cut short at an
+// unquoted comma.
 func isProse(n *node) bool {
 	if n.kind != textNode {
 		return false
@@ -216,10 +238,11 @@ func isProse(n *node) bool {
 	return hasTwoLanguages || n.splitByComma || sentence.MatchString(n.text)
 }
 
-// sentence matches several words that begin with a capital letter.
+// sentence matches text that starts with a capital letter and has at least two words.
 var sentence = regexp.MustCompile(`^\p{Lu}\S* .*\S`)
 
-// Common mistakes in limits.
+// Patterns for common mistakes in time limits: an ambiguous separator ("1.000 days"), a fraction of a month or year
+// ("1.5 months"), and a time of day without a colon ("15h30").
 //
 //i18n:keep vocabulary
 var (
@@ -228,7 +251,7 @@ var (
 	timeOfDay = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
 )
 
-// limitHint suggests what to write instead of an invalid limit.
+// limitHint returns advice on how to fix an invalid time limit, or the zero Text if the mistake is not a common one.
 func limitHint(n *node) i18n.Text {
 	s := strings.ToLower(n.text)
 	switch {

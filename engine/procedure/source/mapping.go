@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// decoder stores a value of the file in a Go variable. The functions of this file build
-// decoders, so that the keys of each kind of file can be listed in a table.
+// decoder parses one YAML node, and stores its value in a Go variable that was chosen when the decoder was created.
+// Errors are recorded in the reader, at the given path. Decoders can be combined, so that the keys of each kind of file
+// are declared as a table; see [mapping].
 type decoder interface {
 	decode(r *reader, n *node, path string)
 }
@@ -22,8 +23,8 @@ type decodeFunc func(r *reader, n *node, path string)
 
 func (f decodeFunc) decode(r *reader, n *node, path string) { f(r, n, path) }
 
-// mapping decodes a map with fixed keys, listed in the order in which people write them. The
-// JSON Schemas list the same keys.
+// mapping is a decoder for a YAML map with a fixed set of keys. The keys are listed in the order in which people
+// usually write them. The published JSON Schemas list the same keys.
 type mapping []field
 
 type field struct {
@@ -32,10 +33,11 @@ type field struct {
 	required bool
 }
 
-// key declares a key that is optional, or whose absence package procedure reports.
+// key declares a key of a [mapping] whose absence the decoder does not report. Either the key is optional, or a later
+// check requires it.
 func key(name string, value decoder) field { return field{key: name, value: value} }
 
-// required declares a key that must be present.
+// required declares a key of a [mapping] that must be present.
 func required(name string, value decoder) field { return field{name, value, true} }
 
 func (m mapping) keys() []string {
@@ -46,7 +48,9 @@ func (m mapping) keys() []string {
 	return keys
 }
 
-// decode decodes each key of a map. It reports unknown keys (C01), and required ones that are missing (C04).
+// decode passes the value of each key in the YAML map n to that key's decoder. It records errors for unknown keys (C01)
+// and for missing required keys (C04). A "key" that is really the rest of an unquoted text, cut off by a comma, is
+// reported as that mistake instead.
 func (m mapping) decode(r *reader, n *node, path string) {
 	if !r.isMap(n, path) {
 		return
@@ -62,18 +66,19 @@ func (m mapping) decode(r *reader, n *node, path string) {
 		if i := slices.Index(keys, key); i >= 0 {
 			given = append(given, key)
 			m[i].value.decode(r, entry.value, at)
-		} else if base := splitFrom[entry.key]; base != nil { // not a key, but the rest of a text
+		} else if base := splitFrom[entry.key]; base != nil {
 			r.reportCommaSplit(entry, base, at)
 		} else {
 			meant := r.reportUnknownKey(path, key, keys)
-			given = append(given, meant) // a misspelt key is not also missing
+			given = append(given, meant) // do not also report a misspelt key as missing
 		}
 	}
 
 	m.reportMissing(r, path, given)
 }
 
-// reportMissing reports the required keys that are not among those given in the map at path.
+// reportMissing records an error for each required key that a YAML map lacks. The given parameter lists the keys that
+// the map has, and path is the map's location in the file.
 func (m mapping) reportMissing(r *reader, path string, given []string) {
 	for _, f := range m {
 		if f.required && !slices.Contains(given, f.key) {
@@ -82,10 +87,12 @@ func (m mapping) reportMissing(r *reader, path string, given []string) {
 	}
 }
 
-// reportUnknownKey reports a key that the map at path does not have. If it looks like a misspelling of one of the
-// valid keys, reportUnknownKey returns that key, and otherwise "".
+// reportUnknownKey records an error because the YAML map at path contains a key that is not valid there. If the key
+// looks like a misspelling of a valid key, reportUnknownKey suggests that valid key and returns it. Otherwise it
+// returns "".
 func (r *reader) reportUnknownKey(path, key string, valid []string) (meant string) {
-	if key == "from_parent" && strings.HasPrefix(path, "data.") { // files of earlier releases have it
+	// This key existed in earlier releases, and has its own message.
+	if key == "from_parent" && strings.HasPrefix(path, "data.") {
 		r.addError("C01 from_parent", joinPath(path, key), key)
 		return ""
 	}
@@ -103,13 +110,15 @@ func (r *reader) reportUnknownKey(path, key string, valid []string) (meant strin
 	return meant
 }
 
-// section is a mapping with its display name.
+// section describes one part of a procedure file, such as a state, by its valid keys and its display name. It is used
+// to tell the author where a misplaced key belongs.
 type section struct {
 	mapping
 	name i18n.Text
 }
 
-// sectionHint returns a hint that names the sections in which key is valid, if there are any.
+// sectionHint returns a hint that tells the author in which sections of the file a misplaced key is valid. It returns
+// the zero Text if no section has that key.
 func (r *reader) sectionHint(key string) i18n.Text {
 	var names []i18n.Text
 	for _, section := range r.sections {
@@ -124,12 +133,16 @@ func (r *reader) sectionHint(key string) i18n.Text {
 	return i18n.T("«%s» belongs in %s", excerpt(key), i18n.Join(names, ", "))
 }
 
-// entries decodes a map whose keys the author chooses. item returns the decoder for one entry.
+// entries returns a decoder for a YAML map whose keys are names that the author chooses, such as unit IDs. The decoder
+// appends one element to list for each key, up to maxItems elements. The item function receives the new element and its
+// key, and returns the decoder that fills in the element.
 func entries[T any, R decoder](list *[]T, item func(x *T, name string) R) decoder {
 	return entriesUpTo(maxItems, list, item)
 }
 
-// entriesUpTo is like entries, but ignores the entries beyond limit.
+// entriesUpTo returns a decoder for a YAML map whose keys are names that the author chooses. The decoder appends one
+// element to list for each key, and ignores further keys once list has limit elements. The item function receives the
+// new element and its key, and returns the decoder that fills in the element.
 func entriesUpTo[T any, R decoder](limit int, list *[]T, item func(x *T, name string) R) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.entries(n, path, func(name string, v *node, at string) {
@@ -142,7 +155,8 @@ func entriesUpTo[T any, R decoder](limit int, list *[]T, item func(x *T, name st
 	})
 }
 
-// items decodes a list. item returns the decoder for one item.
+// items returns a decoder that appends one element to list for each item of a YAML list. The item function receives the
+// new element, and returns the decoder that fills it in.
 func items[T any, R decoder](list *[]T, item func(x *T) R) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.list(n, path, func(v *node, at string) {
@@ -153,30 +167,31 @@ func items[T any, R decoder](list *[]T, item func(x *T) R) decoder {
 	})
 }
 
-// with decodes using a method of the reader.
+// with returns a decoder that calls read and stores the result in x.
 func with[T any](x *T, read func(r *reader, n *node, path string) T) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *x = read(r, n, path) })
 }
 
-// text decodes a text of the form "Vietnamese | English".
+// text returns a decoder for a bilingual text of the form "Vietnamese | English".
 func text(t *i18n.Text) decoder { return with(t, (*reader).text) }
 
-// str decodes a string in no particular language.
+// str returns a decoder for a plain string, which is not split into languages.
 func str(s *string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *s = r.str(n, path, wantString) })
 }
 
 func strs(s *[]string) decoder { return with(s, (*reader).strings) }
 
-// word decodes a name.
+// word returns a decoder for a single name, such as that of a role or state.
 func word[S ~string](s *S) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *s = S(r.name(n, path)) })
 }
 
-// words decodes a set: one name or a list of names.
+// words returns a decoder that accepts either one name or a list of names.
 func words(s *[]string) decoder { return with(s, (*reader).names) }
 
-// officerID decodes a reference to an officer. Whether they are declared is checked later.
+// officerID returns a decoder for a reference to an officer by ID. The decoder rejects an ID that is too long. A later
+// check verifies that the officer is declared.
 func officerID(s *string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		*s = r.str(n, path, wantWord)
@@ -187,7 +202,7 @@ func officerID(s *string) decoder {
 	})
 }
 
-// id decodes the ID of a district or a unit.
+// id returns a decoder for an identifier, such as that of a district or unit.
 func id(s *string) decoder { return with(s, (*reader).id) }
 
 func positiveInt[I ~int](i *I) decoder {
@@ -196,7 +211,8 @@ func positiveInt[I ~int](i *I) decoder {
 
 func boolean(b *bool) decoder { return with(b, (*reader).boolean) }
 
-// only reads a key that has a single valid value.
+// only returns a decoder for a key that has just one valid value, such as "due_at: midnight". The decoder sets *isSet
+// to true for that value, and records an error for any other value.
 func only(value string, isSet *bool) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		*isSet = n.text == value
@@ -206,7 +222,8 @@ func only(value string, isSet *bool) decoder {
 	})
 }
 
-// textValue decodes a string with v's UnmarshalText.
+// textValue returns a decoder that parses a string with v.UnmarshalText. The want parameter describes the valid values
+// for the error message.
 func textValue(v encoding.TextUnmarshaler, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { r.unmarshal(n, path, want, v) })
 }
@@ -219,7 +236,8 @@ func budget(a *procedure.BudgetDef, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *a = r.budget(n, path, want) })
 }
 
-// language decodes the key language of a kind of file that has only edition 1.
+// language decodes the key "language", which gives the version of the file format, not a human language. It accepts
+// only version 1.
 var language = decodeFunc(func(r *reader, n *node, path string) {
 	if i := r.positiveInt(n, path); i > 1 {
 		r.addError("C01 language", path, n.text)

@@ -7,19 +7,23 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// RoleNeed is a role that somebody must have, or a case of a procedure cannot go on.
+// RoleNeed is a staffing requirement of a procedure: unless some officer has the role, cases can get stuck. It is used
+// to detect vacancies.
 type RoleNeed struct {
 	Role  string
 	Title i18n.Text
-	// Office is the role that names the other office in which Role is needed, or "" for the case's own district. An
-	// office that only gives an opinion needs no further role, and Role is then the same.
+	// Office is "" if Role is needed in the case's own district. Otherwise Role is needed in another office that does
+	// work for the case, and Office is the procedure's name for that office. If the office only gives an opinion,
+	// Office equals Role.
 	Office   string
 	Staffing Staffing
-	// ApartFrom is the role that makes an earlier move which the same person must not have made, or "".
+	// ApartFrom is set for a separation-of-duties rule. The person who acts in Role must not be the person who acted
+	// earlier in the role ApartFrom.
 	ApartFrom string
 }
 
-// RoleNeeds returns the roles that the steps of a procedure need, at home and at other offices. It may have duplicates.
+// RoleNeeds returns the roles that must have officers, so that a procedure's cases do not get stuck. It covers the
+// case's own district, and any other offices that do work for the case. The result may contain duplicates.
 func RoleNeeds(m *procedure.Machine) (needs []RoleNeed) {
 	for _, role := range m.Roles {
 		if acts(m, role.Name) {
@@ -33,7 +37,8 @@ func RoleNeeds(m *procedure.Machine) (needs []RoleNeed) {
 		}
 		for _, child := range state.Opens {
 			request := m.Request(child.Name)
-			if request == nil || child.IsAtField { // it has roles of its own, or each case chooses the office
+			// Skip a child that has its own procedure file, and an office that is chosen separately for each case.
+			if request == nil || child.IsAtField {
 				continue
 			}
 			for _, step := range request.States {
@@ -47,7 +52,11 @@ func RoleNeeds(m *procedure.Machine) (needs []RoleNeed) {
 	return needs
 }
 
-// separationNeeds returns the needs that follow from the not_by of a move.
+// separationNeeds returns the pairs of roles that different people must fill so that a transition can be made. They
+// follow from the transition's separation-of-duties rule (not_by). For example, if whoever drafted may not approve, the
+// drafting role and the approving role form a pair.
+//
+// A pair is returned only if it is unambiguous: each of the two actions must be limited to a single role.
 func separationNeeds(m *procedure.Machine, state *procedure.State, transition *procedure.Transition) (needs []RoleNeed) {
 	for _, event := range transition.NotBy {
 		role, earlier := onlyMaker(m, transition.Event, state), onlyMaker(m, event, m.States...)
@@ -58,7 +67,8 @@ func separationNeeds(m *procedure.Machine, state *procedure.State, transition *p
 	return needs
 }
 
-// onlyMaker returns the role that makes an event in some states, or nil if anybody else may make it too.
+// onlyMaker returns the role that performs the event in the given states, if there is exactly one. It returns nil if
+// several roles may perform the event, or if somebody without a role may, such as the applicant.
 func onlyMaker(m *procedure.Machine, event string, states ...*procedure.State) *procedure.Named {
 	var makers []string
 	if event == procedure.OpenEvent {
@@ -83,8 +93,11 @@ func onlyMaker(m *procedure.Machine, event string, states ...*procedure.State) *
 	return m.Role(makers[0])
 }
 
-// titleAtOffice returns the title of a request's role. A procedure words a rank for its own district, as in "Chairman of
-// the ward", so another office gets the rank's plain title.
+// titleAtOffice returns the display title of a role in another office that does work for a case. The request parameter
+// is the generated procedure for that work.
+//
+// A standard role such as "signer" gets its generic title, "Signatory". The procedure may have its own title for the
+// role, such as "Chairman of the ward", but that describes the requesting district and not the other office.
 func titleAtOffice(request *procedure.Machine, role string) i18n.Text {
 	for _, rank := range procedure.Ranks {
 		if rank.Name == role {

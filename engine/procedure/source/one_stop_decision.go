@@ -10,17 +10,21 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file is the part of [oneStop] that concerns the step which decides a case.
+// This file holds the parts of the [oneStop] template that concern the deciding step, which approves or signs the
+// result.
 
-// decidingStep returns the first step with "decides: true", or -1.
+// decidingStep returns the index of the first step marked "decides: true", which approves or signs the result. It
+// returns -1 if no step is marked.
 func (s *shortForm) decidingStep() int {
 	return slices.IndexFunc(s.steps, func(x step) bool { return x.decides })
 }
 
-// CauseDecidingStep is the cause of the faults whose remedy is to mark exactly one step with "decides: true".
+// CauseDecidingStep is the Cause of a diagnostic that the author can fix by marking exactly one step of the procedure
+// with "decides: true".
 const CauseDecidingStep = "deciding_step"
 
-// checkDecidingStep reports a file that does not name exactly one deciding step, or that names the hand-over.
+// checkDecidingStep records an error in r unless exactly one step is marked "decides: true". It also records an error
+// if the marked step is the final hand-over of the result to the applicant.
 func (s *shortForm) checkDecidingStep(r *reader) {
 	first := s.decidingStep()
 	if first < 0 {
@@ -38,8 +42,8 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 		path := "steps." + row.state.Name + ".decides"
 		switch {
 		case row.state.Name == collectState:
-			// This fault has no Cause. The web editor rewords those with CauseDecidingStep as a request to choose one
-			// step, which would hide why the chosen step is refused.
+			// Leave Cause empty. The web editor replaces the message of CauseDecidingStep with a request to choose one
+			// step, which would hide why this step is not allowed.
 			f := r.addError("C04", path, "decides", "false")
 			f.Message = i18n.T("the hand-over cannot decide the case; choose the step that approves or signs the result")
 		case i > first:
@@ -51,9 +55,10 @@ func (s *shortForm) checkDecidingStep(r *reader) {
 	}
 }
 
-// ownSigner returns the step that signs the office's own refusals. That is the deciding step, unless another office
-// decides. Then it is the office's signature before that step, or else any signer's or head's step. It returns -1 if
-// the office has none.
+// ownSigner returns the index of the step whose owner signs the district's written refusals. Normally that is the step
+// that decides the case. If another office decides, the district still needs somebody to sign its own refusals.
+// ownSigner then picks a step with the rank "signer" or "head", preferably before the decision, and returns -1 if there
+// is none.
 func (s *shortForm) ownSigner() int {
 	deciding := s.decidingStep()
 	if !s.steps[deciding].isAtOffice() {
@@ -69,9 +74,13 @@ func (s *shortForm) ownSigner() int {
 	return s.lastOf(procedure.RankHead, len(s.steps))
 }
 
-// signerBefore guesses the signature among the steps before end: that of the last signer after an officer, else
-// that of the last head after an officer, else the last signer's, else -1. A signer before all officers may only
-// assign the work.
+// signerBefore returns the index of the step in s.steps[:end] that most likely signs documents, or -1 if there is none.
+// It looks at the steps with the leading ranks, "signer" and "head". A leader who acts before any officer may only be
+// assigning the work, so the order of preference is:
+//
+//   - the last signer's step, if it follows an officer's step
+//   - the last head's step, if it follows an officer's step
+//   - the last signer's step
 func (s *shortForm) signerBefore(end int) int {
 	for _, rank := range []string{procedure.RankSigner, procedure.RankHead} {
 		if i := s.lastOf(rank, end); i >= 0 && s.lastOf(procedure.RankOfficer, i) >= 0 {
@@ -81,8 +90,9 @@ func (s *shortForm) signerBefore(end int) int {
 	return s.lastOf(procedure.RankSigner, end)
 }
 
-// refuseAsDecided returns the move with which the deciding step refuses without a proposal. The refusal is a decision
-// like the result, so the same people are barred from it and the same clerk issues it.
+// refuseAsDecided returns the transition with which the deciding step refuses a case on its own initiative. The step's
+// rules for a result apply to the refusal too. Anybody who may not sign the result may not sign the refusal. If a clerk
+// stamps and issues the result, the refusal also goes to that clerk.
 func (x *expansion) refuseAsDecided() procedure.TransitionDef {
 	m := refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
 	if x.issuing != x.deciding {
@@ -92,7 +102,8 @@ func (x *expansion) refuseAsDecided() procedure.TransitionDef {
 	return m
 }
 
-// reissue returns the move with which the hand-over sends a wrong result back to be made again.
+// reissue returns the transition that sends a case back so that its result can be redone. Staff use it if they find a
+// mistake in a result that the applicant has not collected yet.
 func (x *expansion) reissue() procedure.TransitionDef {
 	transition := sendBackTo(x.reissuingStep())
 	transition.Event = procedure.ReissueEvent
@@ -100,8 +111,9 @@ func (x *expansion) reissue() procedure.TransitionDef {
 	return transition
 }
 
-// reissuingStep returns the step at which a wrong result is made again: the one to which the deciding step sends a case
-// back, or the deciding step itself if it sends none back.
+// reissuingStep returns the name of the step in which work restarts when an issued result turns out to be wrong. The
+// case goes back as if the deciding step had returned it for rework. If the deciding step cannot return cases, work
+// restarts in the deciding step itself.
 func (x *expansion) reissuingStep() string {
 	return cmp.Or(x.returnOf(x.deciding), x.steps[x.deciding].state.Name)
 }

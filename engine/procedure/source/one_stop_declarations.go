@@ -9,18 +9,25 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file is the part of [oneStop] that declares roles, documents and fields.
+// This file holds the parts of the [oneStop] template that declare roles, documents and fields.
 
-// addDeclarations adds the standard roles that are in use and the field of the apology, and decides what the opening
-// needs. A file without documents gets an optional document, and a file without fields an optional field.
+// addDeclarations completes a short-form procedure file (one that lists only steps) with the declarations that its
+// author may omit. It adds:
+//
+//   - the predefined roles that the procedure uses
+//   - an optional document "application", if the file declares no documents
+//   - an optional field "applicant_name", if the file declares no fields
+//   - the field that holds the new due date in an apology for delay
+//
+// It also sets s.needs, the inputs for opening a case, if the file does not list them.
 func (s *shortForm) addDeclarations() {
 	s.addStandardRoles()
-	// The default comes first, because it would otherwise require the documents and fields that are added below.
+	// Compute the default list first, because otherwise it would require the documents and fields that are added below.
 	if s.needs == nil {
 		s.needs = s.defaultOpeningNeeds()
 	}
 
-	// A published table often lists only its steps. The two defaults still let the desk attach the application and
+	// A published procedure often lists only its steps. The two defaults still let the desk attach the application and
 	// record who filed it.
 	def := s.def
 	if len(def.Documents) == 0 {
@@ -41,7 +48,7 @@ func (s *shortForm) addDeclarations() {
 		s.needs = withOptional(s.needs, "applicant_name")
 	}
 
-	// The apology that addEverywhere adds must promise a date.
+	// The apology that addEverywhere adds needs this field for the new due date.
 	def.Data = append(def.Data, procedure.Field{
 		Name:  "promised",
 		Type:  procedure.Date,
@@ -49,7 +56,8 @@ func (s *shortForm) addDeclarations() {
 	})
 }
 
-// addStandardRoles declares the desk and each standard role that a step uses, unless the file does.
+// addStandardRoles declares the front desk's role and every other predefined role that a step uses, such as "officer".
+// It skips the roles that the file declares itself.
 func (s *shortForm) addStandardRoles() {
 	for _, role := range standardRoles {
 		isUsed := role.Name == deskRole || s.usesRole(role.Name)
@@ -59,8 +67,9 @@ func (s *shortForm) addStandardRoles() {
 	}
 }
 
-// usesRole reports whether a step needs the declaration of a role: as its owner, as its office, or as the owner of a
-// row in that office. A rank there needs none.
+// usesRole reports whether the procedure's steps use the given role, which must then be declared. A role is used if it
+// owns a step, or names the other office that does a step. It is also used if it does work inside another office,
+// unless it is a standard rank such as "head", which needs no declaration there.
 func (s *shortForm) usesRole(role string) bool {
 	ownsRow := func(row procedure.OfficeStepDef) bool { return row.Owner == role && !hasRank(role) }
 	return slices.ContainsFunc(s.steps, func(x step) bool {
@@ -68,13 +77,15 @@ func (s *shortForm) usesRole(role string) bool {
 	})
 }
 
-// indexOfNamed returns the index of a name in list, or -1.
 func indexOfNamed(list []procedure.Named, name string) int {
 	return slices.IndexFunc(list, func(n procedure.Named) bool { return n.Name == name })
 }
 
-// defaultOpeningNeeds returns what the opening needs if the file does not say: each document and field that no
-// step needs. A field is optional if the desk or an applicant may open the case, but may not fill it.
+// defaultOpeningNeeds returns the inputs for opening a case, for a procedure file that does not list them. The inputs
+// are all the documents and fields that no step asks for.
+//
+// An input is required unless the person who opens the case may be unable to give it. A field is therefore optional if
+// only a parent case can set it. In an online procedure, a field is also optional if applicants may not set it.
 func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	var needs []procedure.Need
 	for _, document := range s.def.Documents {
@@ -84,7 +95,8 @@ func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	}
 
 	for _, field := range s.def.Data {
-		isBeyondApplicant := !field.MayFill(procedure.ByApplicant) && !field.IsOnline() // the engine sets that one
+		// The field "online" need not be optional: applicants cannot set it, but the engine sets it for them.
+		isBeyondApplicant := !field.MayFill(procedure.ByApplicant) && !field.IsOnline()
 		isOptional := field.By == procedure.ByParent || (s.online && isBeyondApplicant)
 		if !s.stepNeeds(field.Name) {
 			needs = append(needs, procedure.Need{Name: field.Name, Optional: isOptional})
@@ -93,8 +105,9 @@ func (s *shortForm) defaultOpeningNeeds() []procedure.Need {
 	return needs
 }
 
-// officeFields returns the office's fields among the needs of the opening. An applicant who files online cannot give
-// them, so the desk must be able to before the receipt.
+// officeFields returns the names of the fields that are asked for when a case is opened, but that only staff may fill
+// in. An online applicant cannot provide these fields, so the desk must be able to enter them before it issues the
+// receipt.
 func (s *shortForm) officeFields() (names []string) {
 	for _, field := range s.def.Data {
 		if field.By == procedure.ByOffice && hasNeed(s.needs, field.Name) {
@@ -104,12 +117,14 @@ func (s *shortForm) officeFields() (names []string) {
 	return names
 }
 
-// stepNeeds reports whether a step needs a document or a field.
+// stepNeeds reports whether any step asks for the named document or field.
 func (s *shortForm) stepNeeds(name string) bool {
 	return slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.transition.Needs, name) })
 }
 
-// declareEnding declares the documents and fields of the ending that a move needs, unless the file does.
+// declareEnding declares the standard documents and fields that generated transitions ask for, such as the draft of the
+// result and the result's number. It skips those that the procedure file already declares, and those that no transition
+// uses.
 func (x *expansion) declareEnding() {
 	for _, document := range endingDocuments {
 		if x.isNeeded(document.Name) && !x.isDeclared(document.Name) {
@@ -124,13 +139,12 @@ func (x *expansion) declareEnding() {
 	}
 }
 
-// isNeeded reports whether the opening or a move of a state needs a document or a field.
+// isNeeded reports whether the named document or field is an input of the opening or of any state's transition.
 func (x *expansion) isNeeded(name string) bool {
 	return hasNeed(x.def.Open.Needs, name) ||
 		x.hasTransition(func(m *procedure.TransitionDef) bool { return hasNeed(m.Needs, name) })
 }
 
-// isDeclared reports whether the definition has a document or a field of that name.
 func (x *expansion) isDeclared(name string) bool {
 	return slices.ContainsFunc(x.def.Documents, func(d procedure.Document) bool { return d.Name == name }) ||
 		slices.ContainsFunc(x.def.Data, func(f procedure.Field) bool { return f.Name == name })

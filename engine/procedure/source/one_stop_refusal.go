@@ -10,10 +10,13 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file is the part of [oneStop] that refuses a case.
+// This file holds the parts of the [oneStop] template that add the states and transitions for refusing a case.
 
-// refuse returns the move with which step i proposes a refusal. The move refuses instead if the step decides, or if
-// [shortForm.ownSigner] finds no other step. It notes a step that proposes among the proposers.
+// refuse returns the transition with which step i refuses a case. The step refuses directly if it decides the case, or
+// if there is no other step that could sign the refusal.
+//
+// Any other step only proposes a refusal, which is then signed in a separate state. refuse records such a step in
+// x.proposers, so that the signing state is added later.
 func (x *expansion) refuse(i int) procedure.TransitionDef {
 	if x.steps[i].decides {
 		return x.refuseAsDecided()
@@ -31,16 +34,18 @@ func (x *expansion) refuse(i int) procedure.TransitionDef {
 	}
 }
 
-// refusal returns a move that issues the refusal. vi and en are its title.
+// refusal returns a transition that requires a reason and issues a written refusal to the applicant. vi and en are its
+// title in Vietnamese and English. The to parameter names the next state.
 func refusal(event, vi, en, to string) procedure.TransitionDef {
 	transition := procedure.TransitionDef{Event: event, Title: i18n.Text{VI: vi, EN: en}, Needs: needsReason, To: to}
 	return decide(transition, procedure.Refusal, "refused")
 }
 
-// addRefusal adds the copies of the office's own signing and sealing that a refusal goes through.
+// addRefusal adds the states in which a written refusal is signed, and then stamped by a clerk. These states copy their
+// owners from the steps that sign and stamp a result. A state is omitted if no refusal can reach it.
 func (x *expansion) addRefusal() {
-	// A proposed refusal needs a signature. One that the deciding step makes itself needs at most the clerk's seal,
-	// and its move then leads to that state. Any other refusal is issued at once, and needs neither state.
+	// The signing state is needed only if some step proposes a refusal. The stamping state may also be needed without a
+	// proposal, because the deciding step can send its own refusal straight to the clerk.
 	isProposed := x.proposers != nil
 	if !isProposed && !x.leadsTo(sealRefusalState) {
 		return
@@ -52,12 +57,12 @@ func (x *expansion) addRefusal() {
 
 	if isProposed {
 		sign := refusal(signRefusalState, "Ký văn bản từ chối", "Sign the refusal", collectRefusalState)
-		if hasClerk { // the clerk's move issues the refusal instead
+		if hasClerk { // the clerk's transition issues the refusal instead
 			sign = procedure.TransitionDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
 		}
 
-		// The signer's not_by bars those who made certain moves, but a refusal is proposed by another move. To keep the
-		// duties as separate for a refusal, nobody may then sign one that they proposed.
+		// The signing step's not_by separates duties by naming earlier events, but it does not name the proposal of a
+		// refusal. Keep the same separation here: nobody may sign a refusal that they proposed.
 		if len(x.steps[signer].transition.NotBy) > 0 {
 			sign.NotBy = []string{"propose_refusal"}
 		}
@@ -73,11 +78,12 @@ func (x *expansion) addRefusal() {
 	}
 }
 
-// addRefusalState adds a state of a refusal that has the owner and the time of step i.
+// addRefusalState adds a state for signing or stamping a refusal. Step i is the step that does the same for a result.
+// The new state gets that step's owner and, unless that step is only a wait, its time limit.
 func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, transitions ...procedure.TransitionDef) {
 	row := &x.steps[i]
 	within := row.state.Within
-	if row.waits() { // only a deciding step can, and signing a refusal is work
+	if row.waits() { // a wait's limit does not suit work, so allow the rest of the case's total time
 		within = budgetOfLimit(sla.Limit{IsRest: true})
 	}
 
@@ -92,8 +98,9 @@ func (x *expansion) addRefusalState(i int, name string, duty i18n.Text, transiti
 	x.origins["states."+name] = "steps." + row.state.Name
 }
 
-// sendRefusalBack returns the move with which the signer rejects a proposed refusal. It leads to the last of the
-// proposing steps that the case has reached, because going to a later one would skip the rows in between.
+// sendRefusalBack returns the transition with which the signer rejects a proposed refusal and sends the case back for
+// more work. Several steps may be able to propose a refusal. The case returns to the last of them that it has already
+// visited, so that it skips no work.
 func (x *expansion) sendRefusalBack() procedure.TransitionDef {
 	first := x.steps[x.proposers[0]].state.Name
 	transition := sendBackTo(first)

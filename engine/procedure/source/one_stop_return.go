@@ -10,9 +10,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file is the part of [oneStop] that returns a case to an earlier step.
+// This file holds the parts of the [oneStop] template that let a step send a case back to an earlier step.
 
-// sendBack returns the move with which step i returns a case, if it has one.
+// sendBack returns a slice with the one transition that sends a case from step i back to an earlier step. It returns
+// nil if step i cannot send cases back.
 func (x *expansion) sendBack(i int) []procedure.TransitionDef {
 	to := x.returnOf(i)
 	if to == "" {
@@ -37,8 +38,12 @@ func sendBackTo(state string) procedure.TransitionDef {
 	}
 }
 
-// returnOf returns the step to which step i returns a case, or "" if it returns none. Unless back_to names that step,
-// it is the nearest of its kind, and no earlier than [expansion.firstReturnable].
+// returnOf returns the name of the earlier step to which step i may send a case back for rework. It returns "" if step
+// i may not send cases back.
+//
+// The procedure file can name the earlier step with the key "back_to". By default, a step sends cases back to the
+// nearest step whose work it reviews. For example, a head's approval sends them back to the officer who prepared them.
+// [expansion.firstReturnable] limits how far back the default can be.
 func (x *expansion) returnOf(i int) string {
 	row := &x.steps[i]
 	if row.backTo != "" {
@@ -57,41 +62,45 @@ func (x *expansion) returnOf(i int) string {
 	isOfficers := func(j int) bool { return x.steps[j].rank() == procedure.RankOfficer }
 	works := func(j int) bool { return !x.steps[j].waits() }
 
-	// Only the first officer after another office checks its work. A later one has a nearer officer's step.
+	// An officer whose step follows another office's step reviews that office's work, and so sends the case back there.
+	// That applies only if no other officer's step lies in between.
 	officer := nearest(isOfficers)
 	officerOrOffice := nearest(func(j int) bool { return isOfficers(j) || x.steps[j].isAtOffice() })
 	followsOffice := officerOrOffice != officer
 	isLeader := row.rank() == procedure.RankHead || row.rank() == procedure.RankSigner
 
 	switch {
-	// Another office returns the case to an officer who prepared it, or else to any step at which the district works.
+	// Another office returns the case to the officer who prepared it, or else to the nearest step in which the district
+	// works.
 	case row.isAtOffice():
 		return cmp.Or(officer, nearest(works))
 	case isOfficers(i) && followsOffice:
 		return officerOrOffice
-	// Whoever decides, of whatever rank, can have the case examined again. If no step within reach examines, any step
-	// at which the district works will do.
+	// The deciding step, whatever its rank, can have the case examined again. If it cannot go back to an examining
+	// step, use the nearest step in which the district's own staff work.
 	case row.decides:
 		return cmp.Or(nearest(x.examines), nearest(works))
-	// A leader before the decision reviews an officer's work. Without an officer's step before, there is no return.
+	// A head or signer before the decision reviews an officer's work. The result is "" if the case cannot go back to an
+	// officer's step.
 	case isLeader && i < x.deciding:
 		return officer
 	}
-	// The other steps, such as a clerk's, a wait, or a leader's after the decision, return a case only by back_to.
+	// Other steps, such as a clerk's step or a wait, can send a case back only through back_to.
 	return ""
 }
 
-// firstReturnable returns the first step after the last wait or issued document before step i. A return to any earlier
-// step would make the applicant wait again, or issue a document again.
+// firstReturnable returns the index of the earliest step to which step i may send a case back by default. A case that
+// is sent back repeats the steps from there on, and two kinds of step must not be repeated. These are steps that wait
+// for the applicant or for a date, and steps that issue a document.
 func (x *expansion) firstReturnable(i int) int {
 	first := lastStep(x.steps[:i], func(row *step) bool { return row.isWait() || len(row.issues) > 0 }) + 1
-	if x.issuing < i { // the result is an issued document too
+	if x.issuing < i { // the result counts as an issued document too
 		return max(first, x.issuing+1)
 	}
 	return first
 }
 
-// lastStep returns the index of the last step that passes a test, or -1.
+// lastStep returns the index of the last step for which test returns true, or -1.
 func lastStep(steps []step, test func(*step) bool) int {
 	for i := range slices.Backward(steps) {
 		if test(&steps[i]) {

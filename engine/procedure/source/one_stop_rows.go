@@ -11,9 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file is the part of [oneStop] that turns the rows of a table into steps.
+// This file holds the parts of the [oneStop] template that prepare the file's steps before they become states. A "row"
+// is a step as the file lists it, after the rows of the official table that the file copies. Consecutive rows at the
+// same other office are merged into one step, called a "run".
 
-// declaredTitle returns the title that the file gives a role or a body under roles, or the zero Text.
+// declaredTitle returns the title of the named role, as declared in the procedure file's "roles" section. It returns
+// the zero Text if the role is not declared there.
 func (s *shortForm) declaredTitle(name string) i18n.Text {
 	if i := indexOfNamed(s.def.Roles, name); i >= 0 {
 		return s.def.Roles[i].Title
@@ -21,19 +24,23 @@ func (s *shortForm) declaredTitle(name string) i18n.Text {
 	return i18n.Text{}
 }
 
-// titleRoles declares the owners of steps that the file leaves undeclared, if it finds a title for them: in the first
-// of their rows that has the key written, or else in their rank and body. addStandardRoles later declares the desk, and
-// the standard roles that are still needed. Any other owner stays undeclared, since it may be misspelt.
+// titleRoles declares the roles that own steps but are missing from the procedure file's "roles" section. A declaration
+// needs a title, which can come from two places. The first choice is a step's "written" key, which says in words who
+// does the step. Failing that, a role such as "head@finance" gets a title built from its rank and its department.
+//
+// A role without such a title stays undeclared. It may be a spelling mistake, or a predefined role that
+// [shortForm.addStandardRoles] declares later.
 func (s *shortForm) titleRoles() {
-	// The desk keeps its standard title, because the template gives it states of its own, which no row describes.
-	// title is zero for a row without the key written.
+	// Never retitle the front desk from one step's wording, because the desk also owns the generated states, such as
+	// the hand-over of the result. The title argument is zero if the step has no "written" key.
 	declare := func(role string, title i18n.Text) {
 		if role != deskRole && !title.IsZero() && s.declaredTitle(role).IsZero() {
 			s.def.Roles = append(s.def.Roles, procedure.Named{Name: role, Title: title})
 		}
 	}
 
-	// A rank in another office needs no declaration, and the case's district does not bind it.
+	// Skip owners such as "head" in steps that another office does. They need no declaration, because the case's own
+	// district does not assign them to a unit.
 	isRankElsewhere := func(row step) bool { return row.isAtOffice() && hasRank(row.state.Owner) }
 	ownSteps := slices.DeleteFunc(slices.Clone(s.steps), isRankElsewhere)
 	for _, row := range ownSteps {
@@ -43,7 +50,7 @@ func (s *shortForm) titleRoles() {
 	for _, row := range ownSteps {
 		rank, body := procedure.SplitRole(row.state.Owner)
 		i := indexOfNamed(procedure.Ranks, rank)
-		if i < 0 || body == "" { // not written rank@body with a known rank, so there is nothing to make a title of
+		if i < 0 || body == "" { // a title can be built only from rank@body with a known rank
 			continue
 		}
 
@@ -52,14 +59,16 @@ func (s *shortForm) titleRoles() {
 	}
 }
 
-// hasRank reports whether a role is a rank, or is written rank@body.
+// hasRank reports whether role is one of the standard ranks, either alone, as in "head", or with a department, as in
+// "head@finance".
 func hasRank(role string) bool {
 	rank, _ := procedure.SplitRole(role)
 	return procedure.IsRank(rank)
 }
 
-// isOnlyWritten reports whether a name under roles is a body of the rows or a rank in another office, and no step
-// uses it as a role.
+// isOnlyWritten reports whether an entry in the procedure file's "roles" section only supplies a title, and is not a
+// role that the procedure uses. For example, "finance" may be listed only to give a title to the department in
+// "head@finance". Likewise, a rank such as "head" may be listed although it acts only inside another office.
 func (s *shortForm) isOnlyWritten(name string) bool {
 	if s.usesRole(name) {
 		return false
@@ -70,8 +79,9 @@ func (s *shortForm) isOnlyWritten(name string) bool {
 	})
 }
 
-// declareImpliedOffices declares the offices that "waits_for: agency" stands for, unless the file does. Each gets its
-// title from the first of its rows.
+// declareImpliedOffices declares a role for each outside office that the procedure file implies but does not declare. A
+// step implies an office if it says "waits_for: agency" without naming one. The role takes its title from the first
+// step that implies it.
 func (s *shortForm) declareImpliedOffices() {
 	for _, row := range s.steps {
 		if row.impliesOffice && indexOfNamed(s.def.Roles, row.state.At) < 0 {
@@ -81,18 +91,21 @@ func (s *shortForm) declareImpliedOffices() {
 	}
 }
 
-// joinOfficeRows makes one step of each run of consecutive rows at one office. The desk follows the run up, and its
-// rows become the steps of the request.
+// joinOfficeRows rewrites the steps that are done by other offices. Another office does its work in a child case, while
+// the main case waits for the answer. Each run of consecutive steps at one office therefore becomes a single waiting
+// step in s.steps.
+//
+// The original steps, which the code calls rows, become the steps of the child case.
 func (s *shortForm) joinOfficeRows() {
 	var steps []step
 	stepOfRow := map[string]string{}
 	for _, row := range s.steps {
-		// A step either pauses the legal timer or does not, so rows that differ in that cannot be joined.
+		// A step either pauses the case's timer or does not, so rows that differ in this cannot be merged.
 		last := len(steps) - 1
 		continuesRun := row.isAtOffice() && last >= 0 &&
 			steps[last].state.At == row.state.At && steps[last].pauses == row.pauses
 
-		// A row that has been joined is no state, so a return to it leads to its run.
+		// A merged row has no state of its own, so point back_to at the step that contains the row.
 		row.backTo = stepOfRow[row.backTo]
 		switch {
 		case continuesRun:
@@ -107,9 +120,10 @@ func (s *shortForm) joinOfficeRows() {
 	s.steps = steps
 }
 
-// beginRun returns the run whose first row is given.
+// beginRun starts a run: a single step in which the front desk waits while another office does one or more consecutive
+// steps. The argument is the first of that office's steps. [shortForm.joinRow] adds any further steps to the run.
 func (s *shortForm) beginRun(row step) step {
-	// The office may be a standard role, which addStandardRoles declares only later.
+	// Include the standard roles, because the office may be one of them and addStandardRoles has not run yet.
 	declared := procedure.Definition{Roles: slices.Concat(s.def.Roles, standardRoles), Data: s.def.Data}
 	office := declared.OfficeTitle(row.state.At)
 
@@ -122,7 +136,9 @@ func (s *shortForm) beginRun(row step) step {
 	return run
 }
 
-// joinRow adds a row to the run that precedes it.
+// joinRow extends a run by one more step. A run is a single waiting step that stands for consecutive steps at another
+// office, and the row parameter is that office's next step. joinRow adds the step's time limit to the run's, and merges
+// their inputs and other settings.
 func (s *shortForm) joinRow(run *step, row step) {
 	s.addRequestStep(run, row)
 
@@ -136,17 +152,19 @@ func (s *shortForm) joinRow(run *step, row step) {
 	run.transition.NotBy = appendNew(run.transition.NotBy, row.transition.NotBy)
 	run.issues = appendNew(run.issues, row.issues)
 	run.decides = run.decides || row.decides
-	// A return within the run is the request's own affair.
+	// Ignore a back_to that points inside the run, because for the parent case the whole run is one state.
 	if row.backTo != run.state.Name {
 		run.backTo = cmp.Or(row.backTo, run.backTo)
 	}
 }
 
-// addRequestStep adds a row to the steps of a run's request.
+// addRequestStep adds a step to the child case in which another office does its work. The row parameter is that
+// office's step, as written in the procedure file. The run parameter is the parent case's step that waits for the
+// office; its state.Steps lists the steps of the child case.
 func (s *shortForm) addRequestStep(run *step, row step) {
-	// The steps of a request divide its limit in proportion, so each states its published time, and not its share of
-	// the case's total. A row whose time is not a single amount, such as one that gets the rest of that total, has no
-	// minutes to state.
+	// The step's time is now a share of the parent's total, such as "8 of 40 working hours". Pass on only the 8 hours,
+	// because the child case divides its own limit among its steps in proportion. A time without a single amount, such
+	// as "rest of the total", is left out.
 	published := timesByClass{}
 	for _, class := range s.columns() {
 		if minutes := rowMinutes(row.times.in(class)); minutes > 0 {
@@ -163,11 +181,11 @@ func (s *shortForm) addRequestStep(run *step, row step) {
 		Needs:   row.transition.Needs,
 		Decides: row.decides,
 	})
-	// A fault in this step of the expansion is to be shown at the row in the file.
+	// Make diagnostics for this generated step point to the row in the file.
 	s.origins["states."+run.state.Name+".steps."+row.state.Name] = "steps." + row.state.Name
 }
 
-// appendNew returns a list with those of more names that it lacks.
+// appendNew returns a copy of list, extended by the elements of more that it does not already contain.
 func appendNew(list, more []string) []string {
 	list = slices.Clone(list)
 	for _, name := range more {

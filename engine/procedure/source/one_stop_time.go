@@ -9,21 +9,24 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file is the part of [oneStop] that shares the total among the rows. A table has one column of times for each
-// class of districts that it treats differently, and one for all others. Each column is shared on its own.
+// This file holds the parts of the [oneStop] template that divide the total time for a case among the steps.
+//
+// A procedure can give different times to classes of districts, such as remote districts. The times for one class are
+// called a "column", as in the official tables, and one more column covers all other districts. Each column is divided
+// separately.
 
-// has reports whether a class has a time of its own.
+// has reports whether t sets a time specifically for the given class of districts.
 func (t timesByClass) has(class string) bool {
 	_, ok := t[class]
 	return ok
 }
 
-// hasClass reports whether any class has a time of its own.
+// hasClass reports whether t sets a time for any class of districts, apart from the default time.
 func (t timesByClass) hasClass() bool {
 	return len(t) > 1 || (len(t) == 1 && !t.has(anyClass))
 }
 
-// in returns the time that applies in a class.
+// in returns the time for the given class of districts, or the default time if the class has none of its own.
 func (t timesByClass) in(class string) procedure.BudgetDef {
 	if t.has(class) {
 		return t[class]
@@ -31,8 +34,9 @@ func (t timesByClass) in(class string) procedure.BudgetDef {
 	return t[anyClass]
 }
 
-// columns returns the classes that have a time of their own in the total or in a step, in the order of their
-// declaration, and then [anyClass].
+// columns returns the names of the district classes (such as remote districts) for which the file gives special time
+// limits, either for the whole case or for a step. The names are in order of declaration. The last element is always
+// [anyClass], which stands for all other districts.
 func (s *shortForm) columns() []string {
 	var columns []string
 	for _, class := range s.def.Classes {
@@ -44,17 +48,19 @@ func (s *shortForm) columns() []string {
 	return append(columns, anyClass)
 }
 
-// budgetOf returns the times as one list of limits, in which the first column that applies to a case wins.
+// budgetOf converts times, which holds a time limit for each class of districts, into one list of conditional limits. A
+// case gets the first limit whose condition it meets. For example, the result can mean "10 days if 'remote' in classes,
+// otherwise 5 days". If no class differs from the default, the result is just the default.
 func (s *shortForm) budgetOf(times timesByClass) procedure.BudgetDef {
 	usual := times[anyClass]
-	// A list of limits must end with one for all other districts. There is none if the step has no time, gives a
-	// reason, or has an "as NAME" that shareTotal has left.
+	// A conditional list must end with a default limit, so none can be built without one. That happens if the step has
+	// no time, explains in words why it has none, or has an unresolved "within: as NAME".
 	if len(usual.Limits) == 0 {
 		return usual
 	}
 
-	// If one class differs, even those with the usual time get an item. A district of both would otherwise get its
-	// total from one column and a step from another.
+	// If any class differs, list every class, even those with the default time. Otherwise a district in two classes
+	// could get its total from one class and a step's limit from the other.
 	columns := s.columns()
 	differs := func(class string) bool { return !slices.Equal(times.in(class).Limits, usual.Limits) }
 	if !slices.ContainsFunc(columns, differs) {
@@ -74,27 +80,33 @@ func (s *shortForm) budgetOf(times timesByClass) procedure.BudgetDef {
 	return procedure.BudgetDef{Limits: append(limits, usual.Limits...)}
 }
 
-// countRowTimes applies [shortForm.shareTotal] to each column. It ends with [anyClass], because the other columns read
-// that one as it is written.
+// countRowTimes converts each step's time limit into a share of the case's total time, such as "8 of 40 working hours".
+// It does so separately for each class of districts that has its own limits, such as remote districts. The default
+// limits ([anyClass]) are converted last, because the other classes need their original values as a fallback.
 func (s *shortForm) countRowTimes() {
 	for _, class := range s.columns() {
 		s.shareTotal(class)
 	}
 }
 
-// shareTotal turns the time of each counted row of work in one column, if it is a single amount, into a share of the
-// total. Rows that share one time divide it equally, and a counted row without a time gets the rest of the total.
+// shareTotal rewrites the steps' time limits as shares of the case's total time, for one class of districts (such as
+// remote districts). For example, two steps of 8 and 32 working hours get "8 of 40" and "32 of 40" working hours. If a
+// case has less time than that, its steps' shares shrink in proportion.
+//
+// A step can say "within: as STEP" to share another step's time, which is then divided equally. A step without a time
+// limit gets the rest of the total. Waits of a fixed length, and steps that pause the case's timer, must not shrink and
+// are left unchanged.
 func (s *shortForm) shareTotal(class string) {
-	minutes := map[string]int64{} // that each row states itself
-	sharers := map[string]int64{} // the number of rows that use the time of each row
+	minutes := map[string]int64{} // the time that each step states, by step name
+	sharers := map[string]int64{} // how many steps use that time, by step name
 	var sum int64
 	for _, row := range s.steps {
 		if row.pauses { // its time is not part of the total
 			continue
 		}
 
-		// A wait that the total counts uses up a part of it, but must keep its length. So it adds to the sum and gets
-		// no entry in minutes. One that has no length of its own is treated like any other row.
+		// A wait that counts towards the total adds to the sum, but gets no entry in minutes, because it must keep its
+		// full length. A wait without a length is treated like any other step.
 		within := row.times.in(class)
 		if row.isWait() && len(within.Limits) > 0 {
 			sum += waitMinutes(within, s.total.in(class))
@@ -108,7 +120,7 @@ func (s *shortForm) shareTotal(class string) {
 	}
 
 	for _, row := range s.steps {
-		// The legal timer is paused in such a row and has stopped at the hand-over, so neither shares in the total.
+		// These steps get no share, because the case's timer is paused or has stopped in them.
 		if row.pauses || row.state.Name == collectState {
 			continue
 		}
@@ -116,23 +128,27 @@ func (s *shortForm) shareTotal(class string) {
 		within := row.times.in(class)
 		timeOf := cmp.Or(within.As, row.state.Name)
 		isStated := within.As != "" || len(within.Limits) > 0 || !within.Reason.IsZero()
-		// "as legal" asks for the time of the total itself, and so counts like a row without a time.
+		// timeOf names the step whose time this step uses. It can also name the case's timer, as in "within: as legal".
+		// Such a step gets the rest of the total, like a step without a time.
 		switch {
 		case minutes[timeOf] > 0:
-			// The division must not leave a row with no time at all.
+			// Give the step at least one minute, even if the division rounds down to zero.
 			share := calendar.Limit{N: max(minutes[timeOf]/sharers[timeOf], 1), Unit: calendar.WorkingMinute}
 			row.times[class] = budgetOfLimit(sla.Limit{Limit: share, Of: sum})
 		case timeOf == legalTimer || !isStated:
 			row.times[class] = budgetOfLimit(sla.Limit{IsRest: true})
 		default:
-			// Any other time stays as it is written, such as the length of a wait, which must not shrink, a reason, or
-			// a list of guarded limits. An "as" with an unknown name is left for the compiler to report.
+			// Leave any other time as written, such as the length of a wait, a reason, or a list of conditional limits.
+			// The compiler reports an "as" with an unknown name.
 		}
 	}
 }
 
-// waitMinutes returns the office minutes that a counted wait adds to the sum of the rows. Under a total in working
-// time, five of seven calendar days count, because the total does not run at weekends.
+// waitMinutes returns how much of a case's total time limit is used up by a waiting step. The result is in working
+// minutes, at 8 hours a day.
+//
+// A limit in working days does not run at weekends, but a wait in calendar days does. In that combination only five
+// days in seven count, so a wait of 7 days uses 5 working days, or 2400 minutes.
 func waitMinutes(wait, total procedure.BudgetDef) int64 {
 	if isWorkingTime(total) && !isWorkingTime(wait) {
 		return rowMinutes(wait) * 5 / 7
@@ -140,7 +156,9 @@ func waitMinutes(wait, total procedure.BudgetDef) int64 {
 	return rowMinutes(wait)
 }
 
-// addTimes returns the time of two rows together. A row whose time is not a single amount adds none.
+// addTimes returns the sum of the time limits of two steps. For example, 2 days and 3 days give 5 days. A limit that is
+// not a single amount of time, such as "rest of the total", adds nothing. If neither limit is a single amount, addTimes
+// returns the first.
 func addTimes(a, b procedure.BudgetDef) procedure.BudgetDef {
 	minutesA := rowMinutes(a)
 	minutesB := rowMinutes(b)
@@ -151,7 +169,7 @@ func addTimes(a, b procedure.BudgetDef) procedure.BudgetDef {
 		return b
 	}
 
-	// Amounts of different units, and "same day", can be added only as office minutes.
+	// Convert to working minutes if the units differ or are "same day", because such amounts cannot be added directly.
 	sum := a.Limits[0].Limit
 	next := b.Limits[0].Limit
 	if sum.Unit != next.Unit || sum.Unit == calendar.SameDay {
@@ -161,7 +179,8 @@ func addTimes(a, b procedure.BudgetDef) procedure.BudgetDef {
 	return budgetOfLimit(sum)
 }
 
-// rowMinutes returns the office minutes of a row. It is 0 unless the row has one limit that is an amount of time.
+// rowMinutes converts a step's time limit to working minutes, counting every day as 8 hours. It returns 0 unless the
+// limit is a single amount of time.
 func rowMinutes(a procedure.BudgetDef) int64 {
 	if len(a.Limits) != 1 {
 		return 0

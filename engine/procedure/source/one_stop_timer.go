@@ -12,10 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file is the part of [oneStop] that counts the total.
+// This file holds the part of the [oneStop] template that adds the timer for the whole case.
 
-// addTimer adds the legal timer. It starts at the first counted step, and again from zero when a wrong result, or a
-// case that was supplied before the first wait, returns to a counted step.
+// addTimer adds the timer named "legal", which counts the total time allowed for a case. The timer starts at the first
+// step whose time counts, and stops when the result or refusal is ready for collection. It does not run while the
+// applicant is asked for missing documents. It restarts from zero if a wrong result must be redone.
 func (x *expansion) addTimer() {
 	timer := procedure.TimerDef{
 		Name:   legalTimer,
@@ -24,14 +25,16 @@ func (x *expansion) addTimer() {
 		Within: x.budgetOf(x.total),
 		WarnAt: x.warnAt,
 	}
-	if timer.WarnAt == nil { // the file gives no warning under warn_at
+	if timer.WarnAt == nil { // the file has no warn_at
 		timer.WarnAt = defaultWarning(timer.Within.Limits)
 	}
 
-	// The office owes no time while the applicant is to supply something or to collect the answer. A supplement stops
-	// the declared timer, which starts from zero when the case is back in the step that asked. But if a wait for the
-	// applicant or for a date precedes that step, the work before the wait is not done again. The supplement then only
-	// pauses the timer, so as not to give the time for that work twice.
+	// The timer does not run while the applicant must supply missing documents. For each step that can ask for them (an
+	// asker), choose between stopping and pausing. A stopped timer restarts from zero when the case returns to the
+	// asker.
+	//
+	// Only pause the timer if a wait for the applicant or for a date precedes the asker. The work before that wait is
+	// not repeated, so a restart would grant its time twice.
 	restarting := []string{x.firstCountedFrom(x.reissuingStep())}
 	for i, asker := range x.askers {
 		if lastStep(x.steps[:asker], (*step).isWait) >= 0 {
@@ -56,7 +59,9 @@ func (x *expansion) addTimer() {
 	x.def.Timers = []procedure.TimerDef{timer}
 }
 
-// firstCountedFrom returns the first step that does not pause the declared timer, beginning with the named one, or "".
+// firstCountedFrom returns the name of the step in which the case's timer next runs, if work resumes at the named step.
+// That is the named step itself, unless it pauses the timer; then it is the first later step that does not. The result
+// is "" if there is no such step.
 func (x *expansion) firstCountedFrom(name string) string {
 	isReached := false
 	for _, row := range x.steps {
@@ -68,21 +73,25 @@ func (x *expansion) firstCountedFrom(name string) string {
 	return ""
 }
 
-// defaultWarning warns a day before the due, when an apology must be sent at the latest. It
-// warns half way through a limit of a day or less in hours, and a month before a limit in
-// months. It returns no warning for "same day", a single day or month, an until limit, or limits in several units.
-// Of several limits, the shortest decides. limits must not be empty.
+// defaultWarning says when a case's timer warns of its due date, for a procedure file without a "warn_at" key. The
+// warning comes one day early, which is the latest time at which an apology for a delay may be sent. There are two
+// exceptions: for a limit in months it comes one month early, and for a limit in hours that is at most a day long it
+// comes halfway through.
+//
+// The limits parameter lists the timer's alternative limits, and must not be empty. The shortest determines the
+// warning. There is no warning if that limit is too short, such as "1 day", or if the limits include a date or differ
+// in their units.
 func defaultWarning(limits []procedure.LimitDef) []sla.Warning {
 	byAmount := func(a, b procedure.LimitDef) int { return cmp.Compare(a.Limit.N, b.Limit.N) }
 	shortest := slices.MinFunc(limits, byAmount).Limit
-	// One warning serves all the limits. Amounts in different units cannot be compared, and an until limit has none.
+	// One warning must suit all the limits, so give up if they cannot be compared.
 	for _, def := range limits {
 		if def.Limit.Unit != shortest.Unit || def.Limit.Until != "" {
 			return nil
 		}
 	}
 
-	// The lead is one day or one month. A limit in hours is held in minutes, so its day must be converted.
+	// Warn one unit early. Limits in hours are stored in minutes, so for them use the number of minutes in a day.
 	lead := calendar.Limit{N: 1, Unit: shortest.Unit}
 	switch shortest.Unit {
 	case calendar.WorkingMinute:
@@ -94,9 +103,9 @@ func defaultWarning(limits []procedure.LimitDef) []sla.Warning {
 	switch {
 	case shortest.N > lead.N:
 		return []sla.Warning{{Limit: lead}}
-	case lead.N > 1: // a day or less, in hours
+	case lead.N > 1: // a limit in hours that is at most a day long
 		return []sla.Warning{{Percent: 50}}
 	}
-	// The limit is no longer than the lead, so the warning would come as soon as the timer starts.
+	// Give no warning, because it would fire as soon as the timer starts.
 	return nil
 }

@@ -14,14 +14,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Bounds on names and collections. Longer ones are truncated, so that hostile files stay cheap
-// in all later checks.
+// Limits on the length of a name, and on the number of items in a list or map. Anything beyond them is reported and cut
+// off, so that a hostile file cannot make later checks slow.
 const (
 	maxName  = 64
 	maxItems = 1000
 )
 
-// The expected values that C04 messages quote, in the form that the arguments of a fault have.
+// Descriptions of the expected value, for the error that a value is invalid (C04). Each is converted to a string,
+// because the arguments of a diagnostic are strings.
 var (
 	wantMap       = i18n.T("«key: value» pairs").String()
 	wantProcedure = i18n.T("a procedure file, with follows and steps, or open and states").String()
@@ -47,7 +48,11 @@ var (
 	wantGuard     = i18n.T("a CEL condition in quotes").String()
 )
 
-// entries calls each for every entry of a map whose keys the author chooses.
+// entries reads a YAML map whose keys are names that the author chose, such as the map of states. It calls the given
+// function with each entry's key, value and path. It records an error if n is not a map.
+//
+// A missing pair of quotes can make YAML split a text at a comma, and read the second half as a key. Such an entry is
+// reported and skipped.
 func (r *reader) entries(n *node, path string, each func(name string, v *node, at string)) {
 	if !r.isMap(n, path) {
 		return
@@ -65,7 +70,7 @@ func (r *reader) entries(n *node, path string, each func(name string, v *node, a
 	}
 }
 
-// isMap reports whether n is a map, and records a fault if it is not.
+// isMap reports whether n is a YAML map. If it is not, isMap records an error at path.
 func (r *reader) isMap(n *node, path string) bool {
 	if n.kind != mapNode {
 		r.expected(n, path, wantMap)
@@ -74,11 +79,14 @@ func (r *reader) isMap(n *node, path string) bool {
 	return true
 }
 
-// findCommaSplits finds unquoted texts in { } that contain a comma. YAML reads the part after
-// the comma as a key without a value. The result maps each such key to the text it was split
-// from, which is marked splitByComma. A key for which isRealKey is true is never taken for such a part.
+// findCommaSplits detects a common mistake in a YAML map that is written in braces: an unquoted text that contains a
+// comma. For example, YAML reads {title: Check, then sign} as the title "Check" and a second key "then sign" without a
+// value.
+//
+// The result maps each such false key to the text that it was split from, and that text's splitByComma field is set.
+// Keys for which isRealKey returns true are never treated as false keys.
 func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node]*node {
-	if !n.flow { // outside { }, a comma is part of the text
+	if !n.flow { // outside braces, a comma is part of the text
 		return nil
 	}
 
@@ -93,7 +101,7 @@ func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node
 			splitFrom[p.key] = base
 			base.splitByComma = true
 		case (p.value.kind == textNode || p.value.kind == intNode) && p.value.plain:
-			// A number counts too, because it is what remains of a text such as 1,5 days.
+			// A number counts too, because "1,5 days" is split into 1 and "5 days".
 			base = p.value
 		default:
 			base = nil
@@ -102,22 +110,25 @@ func (r *reader) findCommaSplits(n *node, isRealKey func(string) bool) map[*node
 	return splitFrom
 }
 
-// reportCommaSplit reports the part of a text after a comma, unless the first part, base, was
-// already reported.
+// reportCommaSplit records an error for an unquoted text that YAML has split at a comma. For example, {title: Check,
+// then sign} is read as the value "Check" and an extra key "then sign". The base parameter is that value, and p holds
+// the extra key. Nothing is recorded if the value already has an error.
 func (r *reader) reportCommaSplit(p pair, base *node, at string) {
 	if !base.reported {
 		r.addError("C01", at, excerpt(p.key.text)).Hint = hintComma
 	}
 }
 
-// expected reports a value that is not of the kind that want describes (C04).
+// expected records an error saying that the YAML value n is of the wrong kind. The want parameter describes the right
+// kind, such as "a list". If n has already been rejected as invalid, no second error is recorded.
 func (r *reader) expected(n *node, path, want string) {
 	if n.kind != invalidNode {
 		r.addError("C04", path, excerpt(cmp.Or(n.text, lastKey(path), "YAML")), want)
 	}
 }
 
-// text reads a text of the form "Vietnamese | English". It reports anything else (C05).
+// text reads a one-line text for display, usually written in two languages as "Vietnamese | English". If n is not a
+// valid text, it records an error (C05) and returns the zero Text.
 func (r *reader) text(n *node, path string) i18n.Text {
 	if n.kind == invalidNode {
 		return i18n.Text{}
@@ -135,8 +146,9 @@ func (r *reader) text(n *node, path string) i18n.Text {
 	return i18n.Text{}
 }
 
-// mayHaveLostLanguage reports whether a text in one language may have lost the other to a comma, or to a #
-// that YAML took for the start of a comment.
+// mayHaveLostLanguage reports whether YAML may have cut off the second half of a bilingual text, written "Vietnamese |
+// English". This can happen to an unquoted text in two ways. Inside braces, a comma ends the text. Anywhere, a "#" can
+// start a comment.
 func (r *reader) mayHaveLostLanguage(n *node) bool {
 	if strings.Contains(n.text, "|") {
 		return false
@@ -147,16 +159,17 @@ func (r *reader) mayHaveLostLanguage(n *node) bool {
 	return n.plain && strings.Contains(r.trailingComment(n), "|")
 }
 
-// str reads a string in no particular language. want describes the expected value in a fault.
+// str reads a plain string, one that has no translation. If n is not a string, str records an error and returns its
+// best guess, or "". want describes the expected value for the error message, such as "a name".
 func (r *reader) str(n *node, path, want string) string {
 	switch n.kind {
 	case textNode:
 		return n.text
-	case intNode, boolNode: // a string only if it is quoted
+	case intNode, boolNode: // must be quoted to count as a string
 		r.addError("C38", path).Hint = hintQuote(n.text)
 		return n.text
 	case invalidNode:
-		if n.plain { // a best guess, to avoid follow-up faults
+		if n.plain { // return a best guess, to avoid follow-up errors
 			return n.text
 		}
 	default:
@@ -165,7 +178,8 @@ func (r *reader) str(n *node, path, want string) string {
 	return ""
 }
 
-// name reads one name. It does not check that the name is declared.
+// name reads an identifier, such as the name of a role or state. If the identifier is too long, it records an error and
+// returns "". It does not check that the name is declared.
 func (r *reader) name(n *node, path string) string {
 	s := r.str(n, path, wantWord)
 	if utf8.RuneCountInString(s) > maxName {
@@ -175,33 +189,33 @@ func (r *reader) name(n *node, path string) string {
 	return s
 }
 
-// names reads a set: one name or a list of them.
+// names reads either a single name or a list of names. It records an error for each invalid item.
 func (r *reader) names(n *node, path string) (list []string) {
-	// name would report these too, but as if only a single name were allowed.
+	// Report these here, because the message from r.name would suggest that only a single name is allowed.
 	if n.kind == mapNode || n.kind == emptyNode {
 		r.expected(n, path, wantSet)
 		return nil
 	}
 
 	r.oneOrList(n, path, func(item *node, at string) {
-		// Within { }, the parser takes an unquoted item such as west:justice for a key and its value. That gives a map
-		// of one pair without braces of its own, and the hint tells the author to quote the item.
+		// Inside braces, the parser reads an unquoted item such as west:justice as a key and a value. Tell the author
+		// to quote the item.
 		isSplitByColon := item.kind == mapNode && !item.flow && len(item.pairs) == 1
 		if isSplitByColon {
 			r.addError("C04", at, excerpt(item.pairs[0].key.text), wantWord).Hint = hintColon
 			return
 		}
 
-		if name := r.name(item, at); name != "" { // otherwise the item is empty, or its fault is recorded
+		if name := r.name(item, at); name != "" { // skip empty items and those already reported
 			list = append(list, name)
 		}
 	})
 	return list
 }
 
-// strings reads a list of strings. An item with a comma between its words must be quoted: in [ ] the comma would split
-// it, and separate an article from its law. A list with dashes would keep such an item whole, but the language has one
-// rule for both.
+// strings reads a list of free-text strings, such as legal citations. It records an error for an unquoted item that has
+// a comma between its words, because inside [ ] YAML would split "Decree 61, Article 7" into two items. For
+// consistency, the same rule applies to lists written with dashes.
 func (r *reader) strings(n *node, path string) []string {
 	if n.kind != listNode {
 		r.expected(n, path, wantList)
@@ -211,23 +225,24 @@ func (r *reader) strings(n *node, path string) []string {
 	var list []string
 	r.oneOrList(n, path, func(item *node, at string) {
 		s := r.str(item, at, wantString)
-		if item.plain && item.kind == textNode { // an item of any other kind has a fault already
-			// In [ ], YAML has already split the item at its comma, so only the wording of the second part shows it.
+		if item.plain && item.kind == textNode { // other kinds have already been reported
+			// Inside [ ], YAML has already split the item at the comma, so only the wording of the second part reveals
+			// the mistake.
 			wasSplitOff := len(list) > 0 && n.flow && startsProvision(s)
 			if wasSplitOff || strings.Contains(s, ", ") {
 				r.addError("C38", at).Hint = hintItem
 			}
 		}
 
-		if s != "" { // otherwise the item is empty, or str could not read it and the fault is recorded
+		if s != "" { // skip empty items and those already reported
 			list = append(list, s)
 		}
 	})
 	return list
 }
 
-// startsProvision reports whether s begins like the part of a citation that follows a comma,
-// such as "Điều 7".
+// startsProvision reports whether s starts with a word for a part of a law, as in "Điều 7" or "Article 7". Such a list
+// item is probably the second half of a citation that YAML split at a comma.
 func startsProvision(s string) bool {
 	word, _, _ := strings.Cut(s, " ")
 	//i18n:keep vocabulary
@@ -235,8 +250,8 @@ func startsProvision(s string) bool {
 	return slices.Contains(parts, strings.ToLower(word))
 }
 
-// oneOrList calls f for each item of a list, or for n itself if it is not a list. The only
-// item of a list has the path of the list.
+// oneOrList calls f with each item of the YAML list n and the item's path. If n is not a list, f is called once with n
+// itself. The path includes the item's index only if there are several items.
 func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
 	if n.kind != listNode {
 		f(n, path)
@@ -252,14 +267,15 @@ func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
 	}
 }
 
-// positiveInt reads a whole number of at least 1. It reports anything else, and returns 0 for it.
+// positiveInt reads an unquoted integer from 1 to math.MaxInt32. For any other value, it records an error and returns
+// 0.
 func (r *reader) positiveInt(n *node, path string) int {
 	if n.kind == textNode && isDecimal(n.text) {
 		r.addError("C04", path, excerpt(n.text), wantNumber).Hint = hintUnquote
 		return 0
 	}
 
-	value, _ := strconv.ParseInt(n.text, 10, 64) // an intNode always fits: see isDecimal
+	value, _ := strconv.ParseInt(n.text, 10, 64) // cannot overflow for an intNode: see isDecimal
 	if n.kind != intNode || value < 1 || value > math.MaxInt32 {
 		r.expected(n, path, wantNumber)
 		return 0
@@ -267,7 +283,7 @@ func (r *reader) positiveInt(n *node, path string) int {
 	return int(value)
 }
 
-// boolean reads true or false, and reports anything else.
+// boolean reads an unquoted true or false. For any other value, it records an error and returns a best guess.
 func (r *reader) boolean(n *node, path string) bool {
 	if n.kind == boolNode {
 		return n.text == "true"
@@ -280,11 +296,11 @@ func (r *reader) boolean(n *node, path string) bool {
 		r.expected(n, path, wantBool)
 	}
 
-	// Guess what was meant, to avoid follow-up faults.
+	// Guess what the author meant, to avoid follow-up errors.
 	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(n.text))
 }
 
-// list calls f for each item of a list.
+// list calls f with each item of the YAML list n and the item's path. It records an error if n is not a list.
 func (r *reader) list(n *node, path string, f func(v *node, at string)) {
 	if n.kind != listNode {
 		r.expected(n, path, wantList)
@@ -295,7 +311,8 @@ func (r *reader) list(n *node, path string, f func(v *node, at string)) {
 	}
 }
 
-// unmarshal reads a string into v and reports whether it succeeded.
+// unmarshal passes the string in n to v.UnmarshalText, and reports whether that succeeded. On failure it records an
+// error, in which want describes the expected value.
 func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshaler) bool {
 	s := r.str(n, path, want)
 	if n.kind != textNode { // already reported
@@ -309,7 +326,7 @@ func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshale
 	return true
 }
 
-// id reads the ID of a district or a unit.
+// id reads the ID of a district or unit. If the ID is not valid, it records an error.
 func (r *reader) id(n *node, path string) string {
 	s := r.name(n, path)
 	if s != "" {
@@ -326,17 +343,22 @@ func (r *reader) checkID(s, path string) {
 	}
 }
 
-// hasDiagnostic reports whether there is a fault at parent, at path or below path.
+// hasDiagnostic reports whether a problem has already been recorded for the YAML key at path, or for anything nested in
+// it. Callers use it to avoid reporting the same mistake twice.
+//
+// The parent parameter is the path of an enclosing key. A problem with that key itself counts too, but a problem with
+// its other children does not.
 func (r *reader) hasDiagnostic(parent, path string) bool {
 	return slices.ContainsFunc(r.diagnostics, func(f Diagnostic) bool {
 		return f.Path == path || f.Path == parent || strings.HasPrefix(f.Path, path+".")
 	})
 }
 
-// Kind is the kind of a YAML file. Files of all kinds may share a folder.
+// Kind says what a YAML file defines, such as a procedure or a calendar. Files of all kinds may share a folder; use
+// [KindOf] to tell them apart.
 type Kind string
 
-// The kinds of files, each named after the key that declares it.
+// The kinds of YAML file. Each value is the top-level key that identifies a file of that kind.
 const (
 	KindProcedure    Kind = "procedure"
 	KindDistrict     Kind = "district"
@@ -345,12 +367,12 @@ const (
 	KindMapping      Kind = "mapping"
 )
 
-// KindOf returns the kind of a file without parsing it, so it also works for an invalid file. A
-// file that declares no other kind is a procedure.
+// KindOf returns the kind of the YAML file b. It only searches for a top-level key such as "district:", so it also
+// works for a file that cannot be parsed. If it finds no key of another kind, it returns [KindProcedure].
 func KindOf(b []byte) Kind {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
 
-	// The order matters: districts and mappings also have a key calendar.
+	// Check for a calendar last, because district and mapping files also have the key calendar.
 	for _, kind := range []Kind{KindDistrict, KindMapping, KindIndicatorSet, KindCalendar} {
 		keyAtMargin := []byte("\n" + kind + ":")
 		if bytes.HasPrefix(b, keyAtMargin[1:]) || bytes.Contains(b, keyAtMargin) {
@@ -360,8 +382,8 @@ func KindOf(b []byte) Kind {
 	return KindProcedure
 }
 
-// DeclaresProcedure reports whether a file names a procedure and has states or steps. Unlike [KindOf]
-// it does not mistake another kind of file that lacks its first key for a procedure.
+// DeclaresProcedure reports whether the YAML file b names a procedure and has states or steps. It is stricter than
+// [KindOf], which treats every file that it does not recognise as a procedure.
 func DeclaresProcedure(b []byte) bool {
 	if KindOf(b) != KindProcedure {
 		return false

@@ -8,10 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// maxSteps leaves room for the states of the template.
+// maxSteps is the most steps that a short-form procedure file may have. It is below the limit on states, to leave room
+// for the states that the template adds.
 const maxSteps = 56
 
-// check reports what would make the expansion meaningless. Compile checks everything else.
+// check records in r the errors that would prevent a short-form procedure file from being expanded into a state
+// machine, such as a missing time limit or deciding step. The compiler checks everything else after the expansion.
 func (s *shortForm) check(r *reader) {
 	if len(s.total[anyClass].Limits) == 0 {
 		r.addError("C04", "within", "within", wantLimit)
@@ -30,7 +32,9 @@ func (s *shortForm) check(r *reader) {
 	}
 }
 
-// checkClasses reports the undeclared classes of the key within_in at path.
+// checkClasses records an error for each undeclared class of districts that has been given its own time limit. Classes,
+// such as remote districts, must be declared in the procedure file's "classes" section. The path parameter says where
+// the limits are in the file.
 func (s *shortForm) checkClasses(r *reader, times timesByClass, path string) {
 	var declared []string
 	for _, class := range s.def.Classes {
@@ -44,22 +48,23 @@ func (s *shortForm) checkClasses(r *reader, times timesByClass, path string) {
 	}
 }
 
-// checkStepNames reports a step that has a reserved name, or whose back_to names no earlier step. It also reports a
-// hand-over that has a time, a back_to, an office or a document to issue.
+// checkStepNames records an error for each step that has a reserved name. It also checks that a step's "back_to" key,
+// which says where to send a case back, names an earlier step.
+//
+// The last step may use the reserved name "collect" to describe handing the result to the applicant. That step only
+// waits for the applicant, so it must not have a time limit, a "back_to", another office or a document to issue.
 func (s *shortForm) checkStepNames(r *reader) {
 	var earlier []string
 	for i, row := range s.steps {
 		name := row.state.Name
 		path := "steps." + name
 
-		// The template's names are reserved, except that the last step may describe the hand-over.
 		isHandOver := name == collectState && i == len(s.steps)-1
 		within := row.times[anyClass]
 		hasTime := len(within.Limits) > 0 || within.As != "" || row.times.hasClass()
 		hasWork := row.backTo != "" || row.isAtOffice() || len(row.issues) > 0
-		// The template makes the hand-over a wait for the applicant, with no limit and with moves of its own, and so
-		// cannot honour those keys. A reason for having no limit is kept. A pause loses nothing, because the timer has
-		// stopped there.
+		// The template turns the hand-over into a wait with no limit and with fixed transitions, so it could not honour
+		// these keys. A reason for having no limit is allowed. So is a pause, because the timer has already stopped.
 		switch {
 		case isHandOver && (hasTime || hasWork):
 			r.addError("C10 reserved", path).Hint = i18n.T("the name collect is reserved for the step in which the applicant collects the result, whose time is not counted")
@@ -75,16 +80,18 @@ func (s *shortForm) checkStepNames(r *reader) {
 	}
 }
 
-// checkStep reports a missing owner, undeclared classes and issued documents, a within that the times by class need,
-// and the keys that a wait cannot have.
+// checkStep validates one step of a short-form procedure file, and records its errors in r. The step needs an owner,
+// and may refer only to declared classes of districts and issue only declared documents. Further rules apply to its
+// time limits and to waiting steps.
 func (s *shortForm) checkStep(r *reader, row *step) {
 	path := "steps." + row.state.Name
-	if row.state.Owner == "" { // a wait and a step at another office have got their default
+	if row.state.Owner == "" { // waits and steps at another office already have a default owner
 		r.addError("C04", path+".owner", "owner", wantKey)
 	}
 
-	// A list of limits by class must end with a limit for all other districts. A working step without one gets the rest
-	// of the total, but a wait, a pause and a step that gives a reason need their own.
+	// A step with special limits for classes of districts also needs a limit for all other districts. An ordinary step
+	// can omit it, and gets the rest of the total time. A step must state it if the step waits, pauses the timer, or
+	// explains in words why it has no limit.
 	s.checkClasses(r, row.times, path+".within_in")
 	within := row.times[anyClass]
 	lacksLimit := len(within.Limits) == 0 && (row.pauses || row.isWait() || !within.Reason.IsZero())
@@ -99,13 +106,16 @@ func (s *shortForm) checkStep(r *reader, row *step) {
 		}
 	}
 
-	// The hand-over may say that it waits, but checkStepNames and checkDecidingStep have checked its keys already.
+	// Skip the hand-over, which may also be marked as a wait, because checkStepNames and checkDecidingStep have checked
+	// it.
 	if row.isWait() && row.state.Name != collectState {
 		checkWait(r, row, path)
 	}
 }
 
-// checkWait reports the keys that the wait at path cannot have, and a wait for a date that could never end.
+// checkWait validates row, a step that waits for the applicant or for a date, and records its errors in r. Such a step
+// cannot be done by another office or decide the case. A wait for a date ends automatically, so it also needs a length,
+// and cannot take inputs or issue a document.
 func checkWait(r *reader, row *step, path string) {
 	forbid := func(key string, message i18n.Text) {
 		r.addError("C04", path+"."+key, key, wantKey).Message = message
@@ -117,19 +127,19 @@ func checkWait(r *reader, row *step, path string) {
 	if row.decides {
 		forbid("decides", i18n.T("a wait cannot decide the case; choose the step that approves or signs the result"))
 	}
-	// A person ends a wait for the applicant, so that needs no length, and may have needs and issues.
+	// The remaining rules do not apply to a wait for the applicant, because a person ends that wait.
 	if row.state.WaitsFor != procedure.WaitsForDate {
 		return
 	}
 
 	within := row.times[anyClass]
-	if len(within.Limits) == 0 && !row.times.hasClass() { // checkStep reports one that has times only for classes
+	if len(within.Limits) == 0 && !row.times.hasClass() { // checkStep reports a wait that has times only for classes
 		forbid("within", i18n.T("a wait for a date needs its length, such as «15 days»"))
 	}
 
 	endsByItself := i18n.T("a step that waits for a date ends automatically, so it cannot take or issue documents; do that in the next step")
 	switch {
-	case len(row.issues) > 0: // first, because an issued document is among the needs too
+	case len(row.issues) > 0: // checked first, because an issued document is also listed in Needs
 		forbid("issues", endsByItself)
 	case len(row.transition.Needs) > 0:
 		forbid("needs", endsByItself)

@@ -9,40 +9,45 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file reads one step of a short file, and the times that steps and the total have.
+// This file decodes the steps of a short-form procedure file, and the time limits of the steps and of the whole case.
 
-// stepDecoder decodes one step, and fills in what its keys leave to be understood.
+// stepDecoder returns a decoder that reads the named step of a short-form procedure file into row. The decoder also
+// applies defaults, such as making the front desk the owner of a step that waits for the applicant.
 func (s *shortForm) stepDecoder(row *step, name string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
-		// The meaning of within depends on waits_for, which may come later in the file.
+		// Read waits_for first, because it affects the meaning of within but may come later in the file.
 		row.state.WaitsFor = procedure.WaitsFor(n.get("waits_for").String())
 		row.times = timesByClass{}
 		s.stepKeys(row, name).decode(r, n, path)
 
 		switch {
-		// By default, the desk follows up a wait for the applicant or for a date, and the total does not count it.
-		// "pauses: false" makes it count, unless within has said that it does not.
+		// A wait for the applicant or for a date belongs to the front desk unless the file names an owner. It pauses
+		// the case's timer unless the file says "pauses: false". If "within" says that the time is not counted, the
+		// timer pauses regardless.
 		case row.isWait():
 			row.state.Owner = cmp.Or(row.state.Owner, deskRole)
 			row.pauses = row.pauses || !n.hasKey("pauses")
-		// "waits_for: agency" is another way to write the key at, and Compile rejects a state that has both. An office
-		// that is only implied in this way need not be declared in the file.
+		// "waits_for: agency" is an alternative to the key at. Convert it, because Compile rejects a state that has
+		// both.
 		case row.state.WaitsFor == procedure.WaitsForAgency:
 			row.state.At = cmp.Or(row.state.At, officeOfOwner(row.state.Owner))
 			row.state.WaitsFor = ""
 			row.impliesOffice = !n.hasKey("at")
 		}
-		if row.isAtOffice() { // the owner is then a role in that office, by default an officer
+		if row.isAtOffice() { // the owner is then a role in the other office, by default an officer
 			row.state.Owner = cmp.Or(row.state.Owner, officerRole)
 		}
 
-		// The step that issues a document accepts its file, which also keeps it out of the opening's default needs.
+		// The step that issues a document accepts its file as an input. This also stops the document from being
+		// required when the case is opened.
 		row.transition.Needs = withOptional(row.transition.Needs, row.issues...)
 	})
 }
 
-// officeOfOwner returns the office that "waits_for: agency" means in a step: the body of its owner, or else an owner
-// that the file has named itself. A bare rank or the desk names no office, and gives the standard role agency.
+// officeOfOwner guesses which outside office a step waits for, when the step says "waits_for: agency" but names no
+// office. It takes the name from the step's owner. For example, "head@tax" gives "tax", and the custom role "police"
+// gives "police". If the owner suggests no office, as with the front desk or a plain "head", the result is the
+// predefined role "agency".
 func officeOfOwner(owner string) string {
 	role, body := procedure.SplitRole(owner)
 	switch {
@@ -54,7 +59,8 @@ func officeOfOwner(owner string) string {
 	return role
 }
 
-// stepKeys returns the keys of one step.
+// stepKeys sets row's name, and returns the YAML keys of a step in a short-form procedure file. Decoding the keys fills
+// in row.
 func (s *shortForm) stepKeys(row *step, name string) mapping {
 	row.state.Name = name
 	return mapping{
@@ -63,8 +69,8 @@ func (s *shortForm) stepKeys(row *step, name string) mapping {
 		key("owner", word(&row.state.Owner)),
 		required("duty", text(&row.state.Duty)),
 		key("within", decodeFunc(func(r *reader, n *node, path string) {
-			// Published tables write "Không tính thời gian" (the time is not counted) in place of a limit. That means
-			// the same as "pauses: true".
+			// Official tables write "Không tính thời gian" (the time is not counted) in place of a limit. Treat that as
+			// "pauses: true".
 			if strings.EqualFold(n.text, notCounted.VI) {
 				row.pauses = true
 				return
@@ -78,7 +84,7 @@ func (s *shortForm) stepKeys(row *step, name string) mapping {
 		})),
 		key("waits_for", word(&row.state.WaitsFor)),
 		key("pauses", decodeFunc(func(r *reader, n *node, path string) {
-			if r.boolean(n, path) { // false must not undo what within has set
+			if r.boolean(n, path) { // false must not undo a pause that within has set
 				row.pauses = true
 			}
 		})),
@@ -92,7 +98,9 @@ func (s *shortForm) stepKeys(row *step, name string) mapping {
 	}
 }
 
-// set records the time that an entry of within_in, at path, gives a class. A reason in place of a limit is reported.
+// set stores the time limit for one class of districts, such as remote districts. The class must have a name, and the
+// value must be a real limit, not a text that explains why there is none. Otherwise set stores nothing and records an
+// error at path.
 func (t timesByClass) set(r *reader, class, path string, time procedure.BudgetDef) {
 	switch {
 	case class == anyClass: // an empty key must not replace the value of within
@@ -104,10 +112,12 @@ func (t timesByClass) set(r *reader, class, path string, time procedure.BudgetDe
 	}
 }
 
-// rowTime reads a time of a step. want is as for [reader.allowance].
+// rowTime reads a step's time limit from the YAML value n. The want parameter describes the valid values for the error
+// message, as in [reader.budget].
 //
-// Tables leave out "làm việc" (working). It is understood after "giờ" (hours) and "phút" (minutes), and after "ngày"
-// (days) under a total in working time, except in a wait, whose days are calendar days.
+// Procedures are copied from official tables, which often omit "làm việc" (working). rowTime therefore treats hours and
+// minutes as working time. It also treats "ngày" (days) as working days if the case's total time is in working time.
+// But in a step that waits for the applicant or for a date, days stay calendar days.
 //
 //i18n:keep vocabulary
 func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) procedure.BudgetDef {
@@ -118,7 +128,8 @@ func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) pr
 	}
 	time := r.budget(n, path, want)
 
-	// The hours of a row are office hours in any language.
+	// The test above handles only Vietnamese, so turn English hours and minutes into working time here. A limit such as
+	// "1.5 days" also parses as minutes, but must stay in calendar time.
 	isInMinutes := len(time.Limits) == 1 && time.Limits[0].Limit.Unit == calendar.Minute
 	if isInMinutes && !daysOrWeeks.MatchString(n.text) {
 		time.Limits[0].Limit.Unit = calendar.WorkingMinute
@@ -129,12 +140,14 @@ func (s *shortForm) rowTime(r *reader, row *step, n *node, path, want string) pr
 //i18n:keep vocabulary
 var daysOrWeeks = regexp.MustCompile(`(?i)day|week|ngày|tuần`)
 
-// isWorkingTime reports whether the first limit of an allowance is counted in working time.
+// isWorkingTime reports whether the first limit in a is measured in working time, such as working days, and not in
+// calendar time. It returns false if there is no limit.
 func isWorkingTime(a procedure.BudgetDef) bool {
 	return len(a.Limits) > 0 && a.Limits[0].Limit.Unit.IsWorkingTime()
 }
 
-// totalInOfficeHours makes a total in "giờ" (hours) mean office hours, as it does in a step.
+// totalInOfficeHours rewrites n, the total time for a case, so that "giờ" (hours) means working hours, as it does in a
+// step. Any other value is returned unchanged.
 //
 //i18n:keep vocabulary
 func totalInOfficeHours(n *node) *node {
@@ -144,7 +157,8 @@ func totalInOfficeHours(n *node) *node {
 	return n
 }
 
-// inWorkingTime returns a limit with "làm việc" (working) after it. It returns any other value as it is.
+// inWorkingTime returns a copy of the time limit n with "làm việc" (working) appended, so that "3 ngày" (3 days)
+// becomes 3 working days. If the result would not be a valid limit, it returns n itself.
 //
 //i18n:keep vocabulary
 func inWorkingTime(n *node) *node {

@@ -7,10 +7,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// findTraps returns warnings about what the author of a short file easily leaves out. It must be called before the
-// expansion, which joins steps and adds fields.
+// findTraps returns warnings about two common omissions in a short-form procedure file, which lists only steps:
+//
+//   - No field asks for the applicant's name when a case is opened (C74).
+//   - Nothing stops one person from both examining and deciding a case (C75).
+//
+// It must be called before [shortForm.expand], which merges steps and adds fields.
 func (s *shortForm) findTraps() (warnings []procedure.Diagnostic) {
-	if s.annex != "" { // the import has settled both questions from the published table
+	if s.annex != "" { // the file was imported from an official table, and the importer handles both points
 		return nil
 	}
 
@@ -31,8 +35,9 @@ func (s *shortForm) findTraps() (warnings []procedure.Diagnostic) {
 	return warnings
 }
 
-// dropsApplicantName reports whether a file's own fields displace the template's applicant_name, and none takes its
-// place. Lists and slips take the name from the first personal text of the opening.
+// dropsApplicantName reports whether a case would be opened without asking for the applicant's name. Case lists and
+// receipts take the name from a string field that is marked personal, so the opening must ask for such a field. A
+// procedure file that declares no fields at all gets one automatically.
 func (s *shortForm) dropsApplicantName() bool {
 	needs := s.needs
 	if needs == nil {
@@ -46,9 +51,12 @@ func (s *shortForm) dropsApplicantName() bool {
 	return len(s.def.Data) > 0 && !slices.ContainsFunc(s.def.Data, namesApplicant)
 }
 
-// examiningStep returns the step whose actor should not also decide: the last before the decision that an officer or
-// a role of the file's own does, or else a head. It returns nil if another office decides. A step of the deciding role
-// does not count, because the file then means one role to do both.
+// examiningStep returns the step that examines a case before it is decided. The caller warns if one person could both
+// examine and decide. The result is nil if no step examines, or if another office decides.
+//
+// The examining step is the last one before the decision that belongs to an officer or a custom role. Failing that, it
+// is the last one that belongs to a head. Steps that belong to the deciding role are ignored, because the author then
+// evidently wants one role to examine and decide.
 func (s *shortForm) examiningStep() (examining *step) {
 	deciding := s.decidingStep()
 	if s.steps[deciding].isAtOffice() {

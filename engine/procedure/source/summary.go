@@ -7,9 +7,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Summary is what a district needs to know of every version that it runs. Most of those have no case, and a summary is
-// far smaller than a compiled procedure. It is shared, and must not be changed. Its fields repeat those of
-// [procedure.Machine].
+// Summary holds the few properties of a procedure version that are needed to list the procedures a district runs. A
+// district often runs many versions that have no cases, and a Summary takes far less memory than a compiled procedure.
+// Most fields are copied from [procedure.Machine].
+//
+// A Summary is shared between callers, and must not be modified.
 type Summary struct {
 	Name                 string
 	Version              int
@@ -21,10 +23,10 @@ type Summary struct {
 	Roles                []procedure.Named
 
 	RoleNeeds          []RoleNeed
-	OpenedBy           []string // who may make the opening
+	OpenedBy           []string // who may open a case
 	OpensWithReceipt   bool
 	IsReceivedAnywhere bool
-	NeedsResults       bool // one of its documents is the result of a procedure
+	NeedsResults       bool // whether one of its documents is the result of a procedure
 }
 
 // Summarise returns the summary of a compiled procedure.

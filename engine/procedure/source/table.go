@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Table is a file in the short form as the cells of a table, for editors that hide the YAML. A cell
-// holds any text, so a table keeps a mistake until it is fixed. Change the cells, and [Table.File]
-// returns the file with those changes and everything else as it was.
+// Table presents a short-form procedure file, which lists only steps, as the cells of a table. It is for editors that
+// hide the YAML. Get a Table from [ReadTable], change its fields, and call [Table.File] to get the updated file. The
+// cells are not validated, so a mistake is kept until the author fixes it.
 type Table struct {
 	Name, Version, Title string
 	Total, Fee           string
@@ -22,65 +22,75 @@ type Table struct {
 	Basis, Unverified    []string
 	Steps                []TableStep
 	Documents, Fields    []TableItem
-	// Classes are the classes of districts, each with a column of times.
+	// Classes lists the classes of districts that may have their own time limits, such as remote districts.
 	Classes []TableClass
-	// Offices are the titles of what a step can be at: the file's offices and its fields of the type district. File
-	// ignores them.
+	// Offices lists the choices for [TableStep.Office]: the titles of the file's offices, and of its fields that hold a
+	// district. File ignores Offices.
 	Offices []string
-	// Roles are the titles of the roles of the file and of the template. File ignores them.
+	// Roles lists the choices for [TableStep.Who]: the titles of the file's roles and of the predefined roles. File
+	// ignores Roles.
 	Roles []string
-	// Decider says in words who acts in the deciding step, or is empty unless exactly one step decides.
-	// File ignores it.
+	// Decider says in words who approves or signs the result. It is empty unless exactly one step decides. File ignores
+	// Decider.
 	Decider string
 
 	text []byte
 	lang i18n.Lang
 }
 
-// TableStep is a step of a [Table]. One whose cells are all empty is left out of the file.
+// TableStep is one step of a procedure, as a row of a [Table]. [Table.File] omits a step whose Who, Within, Duty and
+// Office are all empty.
 type TableStep struct {
-	Name string // its name in the file, or "" for a new step
-	// Who is the title of a role. Within is a limit, or "như bước 2" or "as step 2" to share that
-	// of the second step of the file as it was read.
+	Name string // the step's name in the file, or "" for a new step
+	// Who is the title of the role that does the step, and Duty describes the work. Within is the time limit. Within
+	// can also be "as step 2" ("như bước 2") to share the limit of the second step, as numbered when the file was read.
 	Who, Within, Duty string
-	Note              string // the annex's words for who acts, and the comment above it; File ignores it
-	// Decides marks the deciding step. Unless exactly one step has it, File leaves the choice as it was.
+	// Note holds the official description of who does the step, followed by the YAML comments above the step. File
+	// ignores Note.
+	Note string
+	// Decides marks the step that approves or signs the result. Unless exactly one step is marked, File leaves the
+	// file's marks unchanged.
 	Decides bool
-	// Office is the title of the other office that does the step, or "".
+	// Office is the title of the other office that does the step, or "" if the district does the step itself.
 	Office string
-	// WithinIn has the limit for a class, under its name. A class without one has Within.
+	// WithinIn maps the name of a class of districts to the step's time limit in that class. Other classes use Within.
 	WithinIn map[string]string
-	// WaitsFor is the value of waits_for, and Issues the name of the document that the step issues. Each may be "".
+	// WaitsFor says what the step waits for, such as "applicant". Issues names the document that the step issues.
+	// Either may be empty.
 	WaitsFor, Issues string
 
-	isPaused bool // the file, as it was read, does not count the step towards the total
+	isPaused bool // whether the file, when read, excluded the step's time from the total
 }
 
-// TableClass is a class of districts in a [Table]. One without a title is left out of the file, with its times.
+// TableClass is a class of districts, such as remote districts, that can have its own time limits in a [Table]. If
+// Title is empty, [Table.File] omits the class and its limits.
 type TableClass struct {
-	// Name is the word with which a district's file lists the class. File makes one of the title if it is empty
-	// or too long for a name.
+	// Name is the identifier that a district's file uses to join the class. If Name is empty or too long, File
+	// generates a name from Title.
 	Name string
 	// Title says which districts belong to the class.
 	Title string
-	// Total is the total in this class, or "" if it is that of the table.
+	// Total is the time allowed for a whole case in this class, or "" to use [Table.Total].
 	Total string
 }
 
-// TableItem is a document or a field of a [Table]. One without a title is left out of the file.
+// TableItem is a document or a data field of the procedure in a [Table]. If Title is empty, [Table.File] omits the
+// item.
 type TableItem struct {
-	Name       string // its name in the file, or "" for a new one
+	Name       string // the item's name in the file, or "" for a new item
 	Title      string
 	IsOptional bool
-	Type       string // of a field
-	IsPersonal bool   // of a field
+	Type       string // for fields only
+	IsPersonal bool   // for fields only: whether the value is personal data
 }
 
-// ReadTable returns a file as a table, with its texts in one language. It returns nil if the file's YAML has a fault,
-// if the file is not in the short form, or if it has an empty value or a part whose shape a table does not expect.
+// ReadTable converts b, a short-form procedure file (one that lists only steps), into a [Table] for editing. The table
+// shows texts in lang. ReadTable returns nil if a table cannot represent the file: the YAML has errors, the file is not
+// in the short form, a key has no value, or a section has an unexpected structure.
 func ReadTable(b []byte, lang i18n.Lang) *Table {
 	r, root := parseYAML("", b)
-	// The tree of a file with a fault may lack a part, such as a repeated key, which File would silently drop.
+	// Reject YAML with errors, because the parser may have skipped a part, such as a repeated key, that File would then
+	// silently drop.
 	if root == nil || len(r.diagnostics) > 0 || !fitsTable(root) {
 		return nil
 	}
@@ -109,8 +119,8 @@ func ReadTable(b []byte, lang i18n.Lang) *Table {
 	return table
 }
 
-// readSteps sets t.Roles to the titles of the roles, and t.Steps to the cells of each step. A step's note joins its key
-// written and the comments above it.
+// readSteps fills in t.Roles and t.Steps from root, the top-level map of the procedure file. notes holds the file's
+// YAML comments. The comments above a step are appended to the step's Note.
 func (t *Table) readSteps(root *node, notes comments) {
 	roles := rolesOf(root)
 	for _, role := range roles {
@@ -129,13 +139,13 @@ func (t *Table) readSteps(root *node, notes comments) {
 			WaitsFor: step.value.get("waits_for").String(),
 			Issues:   step.value.get("issues").String(),
 		}
-		// A wait for the applicant or for a date pauses the total unless it says otherwise. "waits_for: agency" is the
-		// work of another office, which counts by default.
+		// A wait for the applicant or for a date pauses the case's timer by default. "waits_for: agency" does not,
+		// because it is another office's work.
 		isWait := row.WaitsFor == string(procedure.WaitsForApplicant) || row.WaitsFor == string(procedure.WaitsForDate)
 		row.isPaused = step.value.isTrue("pauses") || (isWait && !step.value.hasKey("pauses"))
 
-		// A table shows a role by its title, and another step by its number. An unknown name, which may be misspelt,
-		// is shown as the file has it.
+		// Show a role by its title, and a reference to another step by that step's number. Show an unknown name, which
+		// may be misspelt, unchanged.
 		if i := indexOfNamed(roles, row.Who); i >= 0 {
 			row.Who = t.Roles[i]
 		}
@@ -150,7 +160,9 @@ func (t *Table) readSteps(root *node, notes comments) {
 	}
 }
 
-// readDecider sets t.Decider, if exactly one step decides.
+// readDecider sets t.Decider to the best available description of who does the deciding step, preferably the title of
+// the step's role. It does nothing unless exactly one step is marked as deciding the case. Call it after the steps and
+// offices have been read.
 func (t *Table) readDecider(root *node) {
 	i := t.decidingStep()
 	if i < 0 {
@@ -160,9 +172,8 @@ func (t *Table) readDecider(root *node) {
 	step := root.get("steps").get(t.Steps[i].Name)
 	owner := step.get("owner").String()
 
-	// The expansion also has titles for roles that the file leaves undeclared. The fallbacks below are for another
-	// office, whose rank the expansion does not keep, for a misspelt owner, and for a file that an error keeps from
-	// being expanded.
+	// Look in the expanded procedure, which also has titles for roles that the file does not declare. The fallbacks
+	// below cover a step at another office, a misspelt owner, and a file that cannot be expanded.
 	var roleTitle string
 	for _, role := range Read(t.text).Definition.Roles {
 		if role.Name == owner {
@@ -172,13 +183,14 @@ func (t *Table) readDecider(root *node) {
 
 	_, body := procedure.SplitRole(owner)
 	bodyTitle := t.cell(root.get("roles").get(body))
-	if step.hasKey("at") { // the owner is in another office, but a role of that name may be the district's own
+	if step.hasKey("at") { // the owner is in another office, so ignore a district role of the same name
 		roleTitle = ""
 	}
 	t.Decider = cmp.Or(roleTitle, t.cell(step.get("written")), t.Steps[i].Office, bodyTitle, t.Steps[i].Who)
 }
 
-// decidingStep returns the index of the step that decides, or -1 unless there is exactly one.
+// decidingStep returns the index of the step that is marked as deciding the case. It ignores empty rows, and returns -1
+// if no step or several steps are marked.
 func (t *Table) decidingStep() int {
 	decides := func(s TableStep) bool { return s.Decides && !s.isEmpty() }
 	i := slices.IndexFunc(t.Steps, decides)
@@ -188,22 +200,23 @@ func (t *Table) decidingStep() int {
 	return i
 }
 
-// fitsTable reports whether a tree is a short file whose parts have the shapes that a table expects.
+// fitsTable reports whether the YAML tree root can be edited as a [Table]. It must be a short-form procedure file in
+// which every key has a value, and in which the sections that a Table edits are maps.
 func fitsTable(root *node) bool {
-	// Only a short file has the key follows. An empty value may be the rest of a text that a comma has split, of which
-	// a cell would show only the first part.
+	// Only a short-form file has the key follows. A key without a value may be the tail of a text that YAML split at a
+	// comma, and a cell would show only the first part.
 	if !root.hasKey("follows") || root.hasEmptyValue() {
 		return false
 	}
 
-	// A section may be absent. One that is there must be a map, because Table.File edits it by key.
+	// Each section that is present must be a map, because Table.File edits it by key.
 	for _, key := range []string{"legal", "roles", "classes", "within_in", "documents", "data", "steps"} {
 		if section := root.get(key); section != nil && section.kind != mapNode {
 			return false
 		}
 	}
 
-	// Each step, its times by class and each field must be maps too. A role or a document may be just a title.
+	// Each step, its within_in and each field must be a map too. A role or a document may be just a title.
 	for _, key := range []string{"steps", "data"} {
 		for _, entry := range root.get(key).entries() {
 			times := entry.value.get("within_in")
@@ -215,16 +228,19 @@ func fitsTable(root *node) bool {
 	return true
 }
 
-// hasEmptyValue reports whether a key at any depth lacks its value, as when a comma has split a text.
+// hasEmptyValue reports whether the YAML tree n contains a key without a value, at any depth. Such a key often results
+// from an unquoted text that YAML has split at a comma.
 func (n *node) hasEmptyValue() bool {
 	return n.kind == emptyNode || slices.ContainsFunc(n.items, (*node).hasEmptyValue) ||
 		slices.ContainsFunc(n.pairs, func(p pair) bool { return p.value.hasEmptyValue() })
 }
 
-// asStep returns the words for sharing the time of step i, which is counted from 0.
+// asStep returns the cell text which says that a step shares the time limit of the step with index i. For example,
+// index 1 gives "as step 2".
 func asStep(i int) i18n.Text { return i18n.T("as step %d", i+1) }
 
-// bothLanguages returns the text of a node in both languages, even if it is not a valid text.
+// bothLanguages parses n as a text of the form "Vietnamese | English". If n is not a valid text, its raw contents are
+// used for both languages. A nil n gives an empty text.
 func bothLanguages(n *node) i18n.Text {
 	if text, ok := i18n.Parse(n.String()); ok && n.kind == textNode {
 		return text
@@ -232,11 +248,12 @@ func bothLanguages(n *node) i18n.Text {
 	return i18n.Verbatim(n.String())
 }
 
-// cell returns the text of a node in the language of the table.
+// cell returns the text of n in the table's language, or "" if n is nil.
 func (t *Table) cell(n *node) string { return bothLanguages(n).In(t.lang) }
 
-// rolesOf returns the roles that a file declares, then the undeclared owners written rank@body, with their names as
-// titles, and then the standard roles that the file does not declare.
+// rolesOf returns the roles that can be chosen as a step's owner in the procedure file root. The declared roles come
+// first. Next come owners such as "head@finance", which are valid without a declaration and use their name as their
+// title. The predefined roles that the file does not declare come last.
 func rolesOf(root *node) (roles []procedure.Named) {
 	declared := root.get("roles")
 	for _, p := range declared.entries() {
@@ -245,8 +262,7 @@ func rolesOf(root *node) (roles []procedure.Named) {
 
 	for _, step := range root.get("steps").entries() {
 		owner := step.value.get("owner").String()
-		// A role written rank@body is valid without a declaration. Any other undeclared owner is a standard role, which
-		// is added below, or may be misspelt and is not offered as a choice.
+		// Skip other undeclared owners: they are either standard roles, which are added below, or spelling mistakes.
 		hasBody := strings.Contains(owner, "@")
 		if hasBody && indexOfNamed(roles, owner) < 0 {
 			roles = append(roles, procedure.Named{Name: owner, Title: i18n.Verbatim(owner)})
@@ -261,7 +277,8 @@ func rolesOf(root *node) (roles []procedure.Named) {
 	return roles
 }
 
-// items returns the entries of a section of the file, which is "documents" or "data".
+// items returns the documents or the data fields that a procedure file declares. The root parameter is the file's
+// top-level map, and section is either "documents" or "data".
 func (t *Table) items(root *node, section string) (list []TableItem) {
 	for _, entry := range root.get(section).entries() {
 		name := entry.key.text
@@ -282,7 +299,9 @@ func (t *Table) items(root *node, section string) (list []TableItem) {
 	return list
 }
 
-// mapsWithNeeds returns the maps that may have the key needs: the top of the file, and then each step.
+// mapsWithNeeds returns the YAML maps in a short-form procedure file that can have a "needs" key, which lists input
+// documents and fields. The first is the file's top-level map, whose list applies to opening a case. The others are the
+// steps.
 func mapsWithNeeds(root *node) []*node {
 	list := []*node{root}
 	for _, p := range root.get("steps").entries() {
@@ -291,13 +310,20 @@ func mapsWithNeeds(root *node) []*node {
 	return list
 }
 
-// Sum adds up the limits of the counted steps as a decision does, where a whole day is 8 hours, and formats the sum in
-// the unit of the total. It ignores the classes. order is negative, zero or positive if the sum is less than, equal to
-// or more than the total. ok is false if the total cannot be counted in minutes, if a counted step has a limit in
-// months or "same day", or if no step adds any time.
+// Sum adds up the steps' time limits, so that an editor can compare them with t.Total, the time allowed for the whole
+// case. As in official tables, every day counts as 8 hours. Sum ignores steps that pause the case's timer, and the
+// special limits for classes of districts.
+//
+// The sum is formatted in the unit of t.Total. The second result compares the sum with t.Total, as [cmp.Compare] does.
+// For example, if the total is "3 working days", steps of 1 working day and 4 working hours give "1.5 working days" and
+// -1.
+//
+// The last result is false if no step has a limit. It is also false if a limit or the total cannot be converted to
+// minutes, as with months or "same day".
 func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	total, totalIsCounted := officeMinutes(t.Total)
-	// The minutes of one unit of the total, such as 480 for "3 ngày", divide the sum below, and so must be known.
+	// Find the minutes in one unit of the total, such as 480 for "3 ngày" (3 days), in order to format the sum in that
+	// unit.
 	_, unit, _ := strings.Cut(t.Total, " ")
 	unitMinutes, unitIsCounted := officeMinutes("1 " + unit)
 	if !totalIsCounted || !unitIsCounted {
@@ -310,8 +336,8 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 			continue
 		}
 
-		// A cell that is no limit, such as an empty one or "as step 2", does not prevent a sum. A limit that cannot be
-		// counted in minutes does, because the sum would be too short without it.
+		// Skip a cell that is not a limit, such as an empty cell or "as step 2". But give up on a limit that cannot be
+		// converted to minutes, because the sum would be too short without it.
 		minutes, isCounted := officeMinutes(step.Within)
 		_, isLimit := parseLimit(step.Within)
 		if isCounted != isLimit {
@@ -319,7 +345,7 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 		}
 		stepMinutes += minutes
 	}
-	if stepMinutes == 0 { // a sum of 0 would read as if the steps fell short of the total
+	if stepMinutes == 0 { // a sum of 0 would wrongly suggest that the steps fall short of the total
 		return i18n.Text{}, 0, false
 	}
 
@@ -329,11 +355,12 @@ func (t *Table) Sum() (sum i18n.Text, order int, ok bool) {
 	return i18n.T("%s %s", i18n.Number(amount), unit), cmp.Compare(stepMinutes, total), true
 }
 
-// officeMinutes returns the minutes of a cell with a limit, where any day is 8 hours. It returns false unless the
-// limit is in days, hours or minutes.
+// officeMinutes parses the text of a table cell as a time limit, and returns its length in minutes. Every day counts as
+// 8 hours, so "2 days" gives 960 and "4 hours" gives 240. It returns false if the text is not a limit, or cannot be
+// converted to minutes, as with months or "same day".
 func officeMinutes(cell string) (int64, bool) {
 	//i18n:keep vocabulary
-	limit, ok := parseLimit(cell + " làm việc") // "working", which tables leave out
+	limit, ok := parseLimit(cell + " làm việc") // "working", which official tables often omit
 	if !ok {
 		limit, ok = parseLimit(strings.Replace(cell, " day", " working day", 1))
 	}

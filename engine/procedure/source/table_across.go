@@ -8,10 +8,15 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file reads and writes the cells of a [Table] for other offices, classes of districts and issued documents.
+// This file reads and writes the cells of a [Table] that concern other offices, classes of districts and issued
+// documents.
 
-// officesOf returns what a step of a file can be at: the declared roles that own no step and are no body of an owner,
-// those that a step is at already, and the fields of the type district.
+// officesOf returns the outside offices that can be chosen to do a step of a procedure. The argument is the procedure
+// file's top-level map.
+//
+// Offices and roles are declared together in the "roles" section. An entry counts as an office if a step's "at" key
+// names it, or if no step's owner refers to it. Data fields that hold a district count too, so that each case can
+// choose its own office.
 func officesOf(root *node) (offices []procedure.Named) {
 	var owners, used []string
 	for _, step := range root.get("steps").entries() {
@@ -21,8 +26,8 @@ func officesOf(root *node) (offices []procedure.Named) {
 		used = append(used, step.value.get("at").String())
 	}
 
-	// Offices and the district's own roles are declared in one list, so only their use tells them apart. An office may
-	// be among the owners too, as the body of the role that does a step there.
+	// An office may also appear in owners, as "tax" does in "head@tax", so check first whether a step is at that
+	// office.
 	for _, role := range root.get("roles").entries() {
 		name := role.key.text
 		if slices.Contains(used, name) || !slices.Contains(owners, name) {
@@ -39,7 +44,8 @@ func officesOf(root *node) (offices []procedure.Named) {
 	return offices
 }
 
-// readOffices sets t.Offices and the office of each step. An unknown name is shown as the file has it.
+// readOffices fills in t.Offices, and sets each step's Office to the title of the other office that does the step. An
+// unknown office is shown by its name in the file. Call readOffices after [Table.readSteps].
 func (t *Table) readOffices(root *node) {
 	offices := officesOf(root)
 	for _, office := range offices {
@@ -54,13 +60,15 @@ func (t *Table) readOffices(root *node) {
 	}
 }
 
-// putOffice writes the office of a step. A title that is not among the offices declares a new one.
+// putOffice records which other office does a step, by setting the "at" key in the step's YAML map. The cell parameter
+// is the office's title as typed in the editor, and an empty cell removes the key. If no known office has that title,
+// putOffice declares a new office in the file's "roles" section.
 func putOffice(root, step *node, cell string) {
 	title := tidy(cell)
 	office := findRole(officesOf(root), title, step.get("at").String())
 
 	if office == "" && title != "" {
-		// The key at names roles and fields alike, so the new name must be neither.
+		// The key at can name a role or a field, so the new name must differ from both.
 		roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 		isTaken := func(name string) bool { return roles.hasKey(name) || root.get("data").get(name) != nil }
 		office = nameFor(title, "office", isTaken)
@@ -70,7 +78,8 @@ func putOffice(root, step *node, cell string) {
 	putText(step, "at", office)
 }
 
-// readClasses sets t.Classes, and the times of each step in them.
+// readClasses fills in t.Classes with the file's classes of districts, and each step's WithinIn with its time limits
+// for those classes. Call readClasses after [Table.readSteps].
 func (t *Table) readClasses(root *node) {
 	for _, class := range root.get("classes").entries() {
 		name := class.key.text
@@ -86,20 +95,20 @@ func (t *Table) readClasses(root *node) {
 	}
 }
 
-// putClasses writes the classes with their totals and their times of the steps. rows are the file's entries for the
-// steps of the table. A removed class takes its times with it. Those of a class that was never declared stay, as a
-// mistake that the table cannot show.
+// putClasses writes the table's classes of districts, and their time limits, into the YAML tree root. rows holds the
+// YAML entry for each element of t.Steps. Removing a class from the table also removes its limits from the file. Limits
+// for a class that the file never declared are left alone, because the table does not show them.
 func (t *Table) putClasses(root *node, rows []pair) {
 	declared := cmp.Or(root.get("classes"), &node{kind: mapNode, flow: true})
-	removed := slices.Clone(declared.pairs) // the loop takes out the classes that stay
+	removed := slices.Clone(declared.pairs) // the loop deletes the classes that are kept
 
 	for _, class := range t.Classes {
-		if tidy(class.Title) == "" { // a blank row of the editor, or a class that was removed by clearing its title
+		if tidy(class.Title) == "" { // a blank row, or a class that was removed by clearing its title
 			continue
 		}
 
-		// A class that was added in the editor has no name. One that is too long is no name either, and as a key it
-		// could make the file unreadable.
+		// Generate a name for a class that was added in the editor. Also replace a name that is too long, because such
+		// a key could make the file unreadable.
 		name := tidy(class.Name)
 		if name == "" || len(name) > maxName {
 			name = nameFor(class.Title, "class", func(name string) bool { return declared.hasKey(name) })
@@ -117,22 +126,27 @@ func (t *Table) putClasses(root *node, rows []pair) {
 
 	for _, class := range removed {
 		declared.put(class.key.text, nil)
-		for _, owner := range mapsWithNeeds(root) { // the top of the file and the steps, which have within_in too
+		for _, owner := range mapsWithNeeds(root) { // the file and its steps, which can each have within_in
 			putClassTime(owner, class.key.text, "")
 		}
 	}
 	root.putMap("classes", declared)
 }
 
-// putClassTime writes one entry under the key within_in of the file or of a step. An empty cell removes it.
+// putClassTime writes the time limit for one class of districts, such as remote districts, from a table cell. The limit
+// goes under the "within_in" key of the given YAML map, which is either a step or the whole file. An empty cell removes
+// the limit.
 func putClassTime(owner *node, class, cell string) {
 	times := cmp.Or(owner.get("within_in"), &node{kind: mapNode, flow: true})
 	putAmount(times, class, cell)
 	owner.putMap("within_in", times)
 }
 
-// putIssued writes the document that a step issues. A newly issued document leaves the needs of the opening, where the
-// table lists each new document, because the applicant cannot bring what the office has yet to issue.
+// putIssued sets the "issues" key of a step, which names the document that the step issues to the applicant. An empty
+// name removes the key.
+//
+// If the key changes, putIssued also removes the document from the inputs for opening a case. The editor lists every
+// new document there by default, but an applicant cannot bring a document that has not been issued yet.
 func putIssued(root, step *node, document string) {
 	isChanged := putText(step, "issues", document)
 	if !isChanged {
@@ -143,8 +157,9 @@ func putIssued(root, step *node, document string) {
 	root.putList("needs", slices.DeleteFunc(root.get("needs").texts(), isIssued), true)
 }
 
-// dropRemovedItems takes the documents and fields that an edit has removed out of the keys issues and at. changes is
-// as for [Table.putSection].
+// dropRemovedItems deletes the steps' references to documents and fields that were removed in the editor. Such a
+// reference can be in a step's "issues" or "at" key. In the changes map, the name of each removed item has the value
+// "".
 func dropRemovedItems(root *node, changes map[string]string) {
 	for _, step := range root.get("steps").entries() {
 		for _, key := range []string{"issues", "at"} {

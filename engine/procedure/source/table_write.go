@@ -13,18 +13,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// File returns the file of a table that came from [ReadTable]. If writing the cells changes no key, it is the file that
-// was read, byte for byte. Otherwise the keys that remain keep their comments, but the spacing is lost.
+// File returns the procedure's YAML file, updated with the table's cells. The table must come from [ReadTable]. If no
+// value has changed, the result is the original file, byte for byte. Otherwise the remaining keys keep their comments,
+// but the original spacing is lost.
 //
-// A changed text replaces both languages; "Việt | English" gives two. A removed step is also removed from back_to and
-// not_by, and a removed document or field from needs, issues and at. A role or an office that loses its last step loses
-// its declaration. A field whose type changes loses its min, max and pattern.
+// A changed text replaces both languages, unless it is written as "Vietnamese | English". File also removes what an
+// edit makes obsolete, such as references to a removed step, or a role that has lost its last step. A field whose type
+// has changed loses its min, max and pattern.
 //
-// A Who that has changed, is not empty, matches no role and is not written rank@body becomes a role's title; classify
-// maps its words to a role, or returns "". That role takes the title if it is the desk, has a body, or owns no other
-// step. Otherwise a role is added.
+// A step's Who cell may hold a title that no role has. File then calls classify, which suggests a role name for that
+// title or returns "". The suggested role gets the new title if no other step uses it, if it is the front desk, or if
+// it has a form such as "head@finance". Otherwise File declares a new role.
 func (t *Table) File(classify func(who string) (role string)) []byte {
-	r, root := parseYAML("", t.text) // ReadTable has parsed the same text without a fault
+	r, root := parseYAML("", t.text) // ReadTable has already parsed this text without errors
 	notes := commentsOf(root, r.lines)
 	before := notes.file(root)
 
@@ -50,7 +51,8 @@ func (t *Table) File(classify func(who string) (role string)) []byte {
 	return t.text
 }
 
-// tidy returns what was typed or pasted on one line, without what cannot be seen.
+// tidy cleans up text that was typed or pasted into a cell. It removes invisible characters, trims the ends, collapses
+// all other white space to single spaces, and normalises the result to Unicode NFC.
 func tidy(cell string) string {
 	visible := strings.Map(func(c rune) rune {
 		if isInvisible(c) && !unicode.IsSpace(c) {
@@ -61,7 +63,8 @@ func tidy(cell string) string {
 	return norm.NFC.String(strings.Join(strings.Fields(visible), " "))
 }
 
-// cellShows reports whether a cell shows a text, in one of its languages or as "Vietnamese | English".
+// cellShows reports whether cell, a value from the editor, matches the bilingual text. The cell may hold the text in
+// one language, or in both as "Vietnamese | English". Differences in white space and invisible characters are ignored.
 func cellShows(cell string, text i18n.Text) bool {
 	variants := []string{text.VI, text.EN, text.String()}
 	for _, lang := range i18n.Languages() {
@@ -70,7 +73,9 @@ func cellShows(cell string, text i18n.Text) bool {
 	return slices.ContainsFunc(variants, func(variant string) bool { return tidy(variant) == tidy(cell) })
 }
 
-// putText sets a key to the text of a cell, and reports whether that changed it.
+// putText sets key in the YAML map n to the text in cell, and reports whether the value changed. An empty cell removes
+// the key. If cell matches the current value in either language, the value is kept, so that its translation is not
+// lost.
 func putText(n *node, key, cell string) bool {
 	if cellShows(cell, bothLanguages(n.get(key))) {
 		return false
@@ -79,7 +84,7 @@ func putText(n *node, key, cell string) bool {
 	return true
 }
 
-// putAmount is like putText, but writes digits as a number.
+// putAmount is like [putText], but stores a whole number as a YAML integer, so that it is written without quotes.
 func putAmount(n *node, key, cell string) {
 	changed := putText(n, key, cell)
 	if changed && isDecimal(tidy(cell)) {
@@ -87,7 +92,8 @@ func putAmount(n *node, key, cell string) {
 	}
 }
 
-// putLines sets a key to the list of the cells that are not empty, unless they differ from it only in spacing.
+// putLines sets key in the YAML map n to a list of the non-empty cells. It changes nothing if the current list differs
+// only in white space. If flow is true, the list is written on one line, in brackets.
 func putLines(n *node, key string, cells []string, flow bool) {
 	lines := tidyLines(cells)
 	if !slices.Equal(lines, tidyLines(n.get(key).texts())) {
@@ -95,7 +101,7 @@ func putLines(n *node, key string, cells []string, flow bool) {
 	}
 }
 
-// tidyLines applies [tidy] to each cell, and leaves out the empty ones.
+// tidyLines cleans up the white space in each cell with [tidy], and returns the results that are not empty.
 func tidyLines(cells []string) []string {
 	var lines []string
 	for _, cell := range cells {
@@ -106,7 +112,7 @@ func tidyLines(cells []string) []string {
 	return lines
 }
 
-// putMap sets a key to a map, or removes the key if the map is empty.
+// putMap sets key in the YAML map n to the map m, or removes key if m is empty.
 func (n *node) putMap(key string, m *node) {
 	if len(m.pairs) == 0 {
 		m = nil
@@ -114,8 +120,8 @@ func (n *node) putMap(key string, m *node) {
 	n.put(key, m)
 }
 
-// take returns the entry of a map that has a name, and removes it. If there is none, it returns a
-// new entry without a name.
+// take removes the entry with the given name from the YAML map n, and returns the entry. If there is no such entry, it
+// returns a new entry whose key is "" and whose value is an empty map.
 func (n *node) take(name string) pair {
 	i := n.indexOf(name)
 	if i < 0 {
@@ -127,20 +133,22 @@ func (n *node) take(name string) pair {
 	return entry
 }
 
-// putSteps writes the steps, their owners, their times in each class and which of them decides. It takes a removed step
-// out of back_to and not_by.
+// putSteps writes t.Steps and t.Classes into the YAML tree root. It also deletes references to removed steps, and the
+// declarations of roles that have lost their last step. classify suggests a role for an unknown title, as described at
+// [Table.File].
 func (t *Table) putSteps(root *node, classify func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
 	formerOwners := ownersOf(old)
 	asRead := slices.Clone(old.pairs)
-	// The file keeps its old steps until the end, because putOffice tells offices from owners by them.
+	// Work on a copy, and leave the old steps in root until the end, because putOffice uses them to tell offices from
+	// owners.
 	rest := &node{pairs: slices.Clone(old.pairs)}
 	rows := t.takeRows(rest)
-	removed := rest.pairs // takeRows has taken out the steps that stay
+	removed := rest.pairs // takeRows has deleted the steps that are kept
 
 	steps := &node{kind: mapNode, flow: old.flow}
 	for i, cells := range t.Steps {
-		if rows[i].key != nil { // an empty step has no entry, and is left out
+		if rows[i].key != nil { // an empty step has no entry, and is omitted
 			putTimeAndDuty(rows[i].value, cells, asRead)
 			putOffice(root, rows[i].value, cells.Office)
 			putText(rows[i].value, "waits_for", cells.WaitsFor)
@@ -157,10 +165,13 @@ func (t *Table) putSteps(root *node, classify func(string) string) {
 	t.putClasses(root, rows)
 }
 
-// takeRows returns the file's entry for each step of the table: one taken out of old, a new one, or the zero pair
-// for an empty step. So the entries that remain in old are those of removed steps.
+// takeRows returns the YAML entry for each element of t.Steps. An existing step keeps its entry, a new step gets an
+// entry with a generated name, and an empty row gets the zero pair.
+//
+// The argument is the file's map of steps before the edit. takeRows removes the entries that it reuses, which leaves
+// only the steps that were deleted from the table.
 func (t *Table) takeRows(old *node) []pair {
-	// A new step does not get the name of one that this edit removes, because versions are compared by name.
+	// Do not reuse the name of a step that this edit removes, because versions are compared by step name.
 	taken := &node{pairs: slices.Clone(old.pairs)}
 	isTaken := func(name string) bool { return taken.hasKey(name) }
 
@@ -172,7 +183,7 @@ func (t *Table) takeRows(old *node) []pair {
 
 		row := old.take(cells.Name)
 		if cells.Name == collectState && !t.canBeHandOver(i) {
-			row.key.text = "" // it becomes an ordinary step, and needs another name
+			row.key.text = "" // it becomes an ordinary step, so it needs another name
 		}
 		if row.key.text == "" { // a new step, or the former hand-over
 			row.key.text = nameFor(cells.Duty, "buoc", isTaken)
@@ -183,15 +194,18 @@ func (t *Table) takeRows(old *node) []pair {
 	return rows
 }
 
-// canBeHandOver reports whether step i is the last step and has no limit, as the hand-over must.
+// canBeHandOver reports whether step i qualifies as the step that hands the result to the applicant. That step must be
+// the last non-empty row, and must have no time limit.
 func (t *Table) canBeHandOver(i int) bool {
 	_, hasLimit := parseLimit(tidy(t.Steps[i].Within))
 	isLast := !slices.ContainsFunc(t.Steps[i+1:], func(later TableStep) bool { return !later.isEmpty() })
 	return isLast && !hasLimit
 }
 
-// putTimeAndDuty writes two cells of a step. asRead are the steps of the file as it was read, which "as step 2"
-// refers to.
+// putTimeAndDuty writes the time limit and the duty of one table row into the step's YAML map.
+//
+// A limit such as "as step 2" refers to another step by number, but the file must refer to it by name. The asRead
+// parameter supplies the names: it lists the file's steps as they were before the edit.
 func putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
 	within := cells.Within
 	for i, other := range asRead {
@@ -201,7 +215,7 @@ func putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
 	}
 	putAmount(step, "within", within)
 
-	// A title that was cut from the duty would be out of date once the duty changes.
+	// If the title is an excerpt of the duty, remove it when the duty changes, because it would be out of date.
 	title := strings.TrimSuffix(step.get("title").String(), "…")
 	titleIsFromDuty := strings.Contains(step.get("duty").String(), title)
 	dutyChanged := putText(step, "duty", cells.Duty)
@@ -210,7 +224,9 @@ func putTimeAndDuty(step *node, cells TableStep, asRead []pair) {
 	}
 }
 
-// putDecision marks the deciding step. If that step was removed, none is marked, because only a person can choose.
+// putDecision sets "decides: true" on the step that the table marks as deciding the case, and clears it on all other
+// steps. rows holds the YAML entry for each element of t.Steps. Unless exactly one step is marked, putDecision changes
+// nothing, because only the author can choose the step.
 func (t *Table) putDecision(steps *node, rows []pair) {
 	i := t.decidingStep()
 	if i < 0 {
@@ -223,7 +239,9 @@ func (t *Table) putDecision(steps *node, rows []pair) {
 	}
 }
 
-// dropUnusedRoles removes the declarations of those former owners that own no step any more.
+// dropUnusedRoles deletes the declarations of the roles that no step uses any longer after an edit. The former
+// parameter lists the roles that were used before the edit. The steps parameter is the YAML map of the steps after the
+// edit.
 func dropUnusedRoles(root *node, former []string, steps *node) {
 	for _, role := range former {
 		if roles := root.get("roles"); roles != nil && !slices.Contains(ownersOf(steps), role) {
@@ -235,7 +253,9 @@ func dropUnusedRoles(root *node, former []string, steps *node) {
 
 func (s TableStep) isEmpty() bool { return tidy(s.Office+s.Who+s.Within+s.Duty) == "" }
 
-// ownersOf returns the roles of the steps, the bodies of those roles, and the offices that the steps are at.
+// ownersOf returns the names of all the roles that a YAML map of steps may refer to. Each step contributes its owner
+// (such as "head@finance"), the owner's department ("finance"), and the other office that does the step. The result may
+// contain duplicates and empty strings.
 func ownersOf(steps *node) (roles []string) {
 	for _, p := range steps.pairs {
 		role := p.value.get("owner").String()
@@ -245,8 +265,12 @@ func ownersOf(steps *node) (roles []string) {
 	return roles
 }
 
-// putOwners gives each row the role that its Who names. It takes two passes, because a new title may go to a role that
-// no step uses, and the first pass finds out which are used.
+// putOwners sets each step's "owner" key to the role that was typed in the step's Who cell. The rows parameter holds
+// the YAML entry for each element of t.Steps. If no role matches a cell, putOwners declares one, and asks classify to
+// suggest its name.
+//
+// Known roles are assigned in a first pass and new roles in a second, because [declareRole] needs to know which roles
+// are already in use.
 func (t *Table) putOwners(root *node, rows []pair, classify func(string) string) {
 	used := map[string]bool{}
 	for _, mayDeclare := range []bool{false, true} {
@@ -259,13 +283,13 @@ func (t *Table) putOwners(root *node, rows []pair, classify func(string) string)
 			who := tidy(cells.Who)
 			role := findRole(rolesOf(root), who, step.get("owner").String())
 			switch {
-			case role != "" || who == "": // a known role or the present owner; an empty cell removes the owner
-			case strings.Contains(who, "@"): // the name of a role, written rank@body
+			case role != "" || who == "": // a known role or the current owner; an empty cell removes the owner
+			case strings.Contains(who, "@"): // a role name of the form rank@body
 				role = who
 			case mayDeclare:
 				role = declareRole(root, who, classify(who), used)
 			default:
-				continue // a new title, which is left for the second pass
+				continue // an unknown title, left for the second pass
 			}
 
 			used[role] = true
@@ -274,8 +298,12 @@ func (t *Table) putOwners(root *node, rows []pair, classify func(string) string)
 	}
 }
 
-// declareRole gives the proposed role a title, and returns the role. If none is proposed, or a step uses it under
-// another title, it declares a new role instead. The desk and a role with a body take the title even then.
+// declareRole declares a role with the given title in a procedure file, and returns the role's name. It uses the
+// proposed name if it can, and replaces any title that this role already has.
+//
+// It generates a new name if none is proposed. It also does so if the used map shows that another step has the proposed
+// role, because that step would be retitled too. The front desk and names such as "head@finance" have a fixed meaning,
+// so they are used even if another step has them.
 func declareRole(root *node, title, proposed string, used map[string]bool) (role string) {
 	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 	mayBeRetitled := !used[proposed] || proposed == deskRole || strings.Contains(proposed, "@")
@@ -290,8 +318,9 @@ func declareRole(root *node, title, proposed string, used map[string]bool) (role
 	return role
 }
 
-// findRole returns the role whose title or name is who, or "". Of several it prefers the present one, and then the
-// first.
+// findRole returns the name of the role that a user means by the text typed in an editor's cell, or "" if no role
+// matches. The text may be a role's title or its name. If several roles match, findRole prefers the step's present
+// role, and otherwise returns the first.
 func findRole(roles []procedure.Named, who, present string) string {
 	if who == present || who == "" {
 		return who
@@ -311,7 +340,13 @@ func findRole(roles []procedure.Named, who, present string) string {
 	return found
 }
 
-// dropReferences removes the returns to steps that are no longer earlier, and the removed steps from not_by.
+// dropReferences deletes the references between steps that have become invalid because steps were removed or reordered.
+// Two keys hold such references:
+//
+//   - "back_to" names the earlier step to which a case is sent back. It is deleted if that step was removed or now
+//     comes later.
+//   - "not_by" lists events, and whoever performed one of them may not do the step. The events of removed steps are
+//     deleted from it.
 func dropReferences(steps *node, removed []pair) {
 	isOfRemovedStep := func(event string) bool {
 		return slices.ContainsFunc(removed, func(step pair) bool { return step.isEndedBy(event) })
@@ -328,7 +363,8 @@ func dropReferences(steps *node, removed []pair) {
 	}
 }
 
-// putItems writes the documents and fields, and whether each is needed.
+// putItems writes t.Documents and t.Fields into the YAML tree root, and updates the steps and input lists that refer to
+// them.
 func (t *Table) putItems(root *node) {
 	changes := map[string]string{}
 	documents := t.putSection(root, "documents", "paper", t.Documents, changes)
@@ -337,9 +373,13 @@ func (t *Table) putItems(root *node) {
 	putNeeds(root, slices.Concat(documents, fields), changes)
 }
 
-// putSection writes the documents or the fields under a key, and returns their names in order. noun names a new item
-// whose title has no usable word. changes receives, by name, how a list of needs now writes each item that is new or
-// whose IsOptional has changed, and "" for a removed item.
+// putSection writes the table's documents or data fields into a procedure file, and returns their names in order. The
+// key is "documents" or "data". A new item's name is generated from its title. The noun parameter, such as "field", is
+// the fallback for a title without a usable word.
+//
+// The file's lists of inputs also mention these items, so putSection notes in the changes map how [putNeeds] must
+// update them. A removed item maps to "". An item that is new, or whose IsOptional has changed, maps to its name,
+// followed by "?" if it is optional.
 func (t *Table) putSection(root *node, key, noun string, items []TableItem, changes map[string]string) []string {
 	before := t.items(root, key)
 	section := cmp.Or(root.get(key), &node{kind: mapNode})
@@ -349,7 +389,7 @@ func (t *Table) putSection(root *node, key, noun string, items []TableItem, chan
 
 	var kept []string
 	for _, item := range items {
-		if tidy(item.Title) == "" { // a blank row of the editor, or an item that was removed by clearing its title
+		if tidy(item.Title) == "" { // a blank row, or an item that was removed by clearing its title
 			continue
 		}
 
@@ -377,7 +417,8 @@ func (t *Table) putSection(root *node, key, noun string, items []TableItem, chan
 	return kept
 }
 
-// asNeed returns the item as a list of needs has it.
+// asNeed returns the item's name as it is written in a "needs" list, which names the inputs of a step. A trailing "?"
+// marks the item as optional.
 func (item TableItem) asNeed() string {
 	if item.IsOptional {
 		return item.Name + "?"
@@ -385,7 +426,8 @@ func (item TableItem) asNeed() string {
 	return item.Name
 }
 
-// putItem writes one document or field into its section. A field is always a map, and a document may be just a title.
+// putItem writes one document or data field into section, the YAML map that declares such items. A field is always
+// written as a map, whereas a document may be just a title.
 func putItem(section *node, item TableItem, isField bool) {
 	if isField && section.get(item.Name) == nil { // a new field
 		section.put(item.Name, &node{kind: mapNode, flow: true})
@@ -395,7 +437,8 @@ func putItem(section *node, item TableItem, isField bool) {
 	switch {
 	case entry == nil || entry.kind != mapNode: // a new document, or one that is written as just its title
 		putText(section, item.Name, item.Title)
-	// The table shows the name of an entry that has no title. Left as it is, that cell must not become a title.
+	// The table shows the name of an item that has no title. Do not turn that name into a title unless the cell was
+	// edited.
 	case entry.get("title") != nil || item.Title != item.Name:
 		putText(entry, "title", item.Title)
 	}
@@ -404,25 +447,29 @@ func putItem(section *node, item TableItem, isField bool) {
 		return
 	}
 
-	// Another type would refuse the limits or read them differently, and a table has no cells in which to mend them.
+	// Drop the constraints when the type changes, because the new type may reject or misread them, and the table has no
+	// cells for editing them.
 	typeChanged := putText(entry, "type", item.Type)
 	if typeChanged {
 		for _, limit := range []string{"min", "max", "pattern"} {
 			entry.put(limit, nil)
 		}
 	}
-	// The compiler refuses a personal field of type district.
+	// The compiler rejects a personal field of type district.
 	entry.putFlag("personal", item.IsPersonal && item.Type != string(procedure.District))
 }
 
-// putNeeds applies the changes of [Table.putSection] to every list of needs. all names every document and field.
-// A new or changed item that no list names is needed at the opening. If the opening had no list, it gets one only for
-// an optional item, which the default cannot express.
+// putNeeds updates a procedure file after its documents and fields have been edited. It rewrites the "needs" lists,
+// which name the inputs of each step and of opening a case. A new or changed item that no list mentions becomes an
+// input for opening a case.
+//
+// The second argument holds the names of all the documents and fields. The changes map gives the new list entry of each
+// changed item: "name" if required, "name?" if optional, or "" if removed.
 func putNeeds(root *node, all []string, changes map[string]string) {
 	hadOpeningList := root.hasKey("needs")
 	isListed := map[string]bool{}
 	for _, owner := range mapsWithNeeds(root) {
-		isListed[owner.get("issues").String()] = true // the step that issues a document also accepts it
+		isListed[owner.get("issues").String()] = true // the step that issues a document also takes it as an input
 
 		var list []string
 		for _, need := range owner.get("needs").texts() {
@@ -438,8 +485,8 @@ func putNeeds(root *node, all []string, changes map[string]string) {
 		owner.putList("needs", list, true)
 	}
 
-	// Without a list, the opening needs everything that no step needs. A list that replaces this default must
-	// therefore name the unchanged items too.
+	// If the file has no top-level "needs" list, opening a case requires every item that no step asks for. An explicit
+	// list is then needed only for an optional item. It replaces that default, so it must name the unchanged items too.
 	opening := root.get("needs").texts()
 	for _, name := range all {
 		need, isChanged := changes[name]
@@ -454,8 +501,11 @@ func putNeeds(root *node, all []string, changes map[string]string) {
 	}
 }
 
-// nameFor makes a name of the first words of a title, or else of the noun. It has at least two parts, so it is never
-// one of the reserved names of a single word, such as collect.
+// nameFor generates an identifier from the first words of a title. For example, "Thẩm định hồ sơ" gives
+// "tham_dinh_ho_so". The noun parameter, such as "role", is the fallback for a title without a usable word.
+//
+// A number is appended if isTaken reports that the name is in use. A number is also appended to a single word, as in
+// "ky_1", so that the result cannot be a reserved word such as "collect".
 func nameFor(title, noun string, isTaken func(name string) bool) string {
 	const maxWords, maxWordLength = 5, 9
 	var parts []string
@@ -475,7 +525,8 @@ func nameFor(title, noun string, isTaken func(name string) bool) string {
 	return freeName(cmp.Or(name, noun), 1, isTaken)
 }
 
-// freeName returns the stem with the first number from n on that is not taken.
+// freeName returns stem with a numeric suffix, such as "sign_2". The number is the smallest, starting at n, for which
+// isTaken returns false.
 func freeName(stem string, n int, isTaken func(name string) bool) string {
 	for isTaken(fmt.Sprint(stem, "_", n)) {
 		n++

@@ -9,9 +9,10 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// This file edits the tree of a file and writes it again. Most reading methods accept a nil node.
+// This file edits a parsed YAML tree and formats it as text again, keeping its comments. Most methods that only read
+// accept a nil node.
 
-// get returns the value of a key, or nil.
+// get returns the value of key in the YAML map n. It returns nil if n is nil or has no such key.
 func (n *node) get(key string) *node {
 	for _, p := range n.entries() {
 		if p.key.text == key {
@@ -28,7 +29,7 @@ func (n *node) entries() []pair {
 	return n.pairs
 }
 
-// members returns the items of a list, or else the node itself.
+// members returns the items of n if n is a YAML list, and otherwise n as the only item. It returns nil if n is nil.
 func (n *node) members() []*node {
 	switch {
 	case n == nil:
@@ -39,7 +40,8 @@ func (n *node) members() []*node {
 	return []*node{n}
 }
 
-// texts returns the text of each member.
+// texts returns the items of the YAML list n as strings. A value that is not a list gives one string, and a nil n gives
+// nil.
 func (n *node) texts() (list []string) {
 	for _, item := range n.members() {
 		list = append(list, item.String())
@@ -47,7 +49,7 @@ func (n *node) texts() (list []string) {
 	return list
 }
 
-// String returns the text of a scalar, or a collection on one line.
+// String returns the text of a YAML scalar, or a map or list formatted on one line. It returns "" if n is nil.
 func (n *node) String() string {
 	switch {
 	case n == nil:
@@ -58,7 +60,7 @@ func (n *node) String() string {
 	return n.text
 }
 
-// put sets the value of a key, or removes the key if value is nil.
+// put sets key to value in the YAML map n, appending the key if it is new. A nil value removes the key.
 func (n *node) put(key string, value *node) {
 	i := n.indexOf(key)
 	switch {
@@ -71,15 +73,15 @@ func (n *node) put(key string, value *node) {
 	}
 }
 
-// indexOf returns the index of a key among the pairs of a map, or -1. n must not be nil.
+// indexOf returns the index of key in n.pairs, or -1. n must not be nil.
 func (n *node) indexOf(key string) int {
 	return slices.IndexFunc(n.pairs, func(p pair) bool { return p.key.text == key })
 }
 
-// isTrue reports whether a key has the value true.
 func (n *node) isTrue(key string) bool { return n.get(key).String() == "true" }
 
-// textOf returns the node of a text, or nil for "".
+// textOf returns a YAML string node for s. It returns nil if s is empty, so that passing the result to [node.put]
+// removes the key.
 func textOf(s string) *node {
 	if s == "" {
 		return nil
@@ -87,8 +89,8 @@ func textOf(s string) *node {
 	return &node{text: s}
 }
 
-// putList sets a key to a list of texts, unless it has those. An empty list removes the key. With flow, the
-// list is written on one line, in [ ].
+// putList sets key in the YAML map n to a list of texts, or removes key if texts is empty. If the key already has the
+// same items, it is left untouched. If flow is true, the list is written on one line, in brackets.
 func (n *node) putList(key string, texts []string, flow bool) {
 	if slices.Equal(n.get(key).texts(), texts) {
 		return
@@ -105,7 +107,8 @@ func (n *node) putList(key string, texts []string, flow bool) {
 	n.put(key, list)
 }
 
-// putFlag sets a key to true, or removes it, unless it already means that.
+// putFlag sets key to true in the YAML map n if on is true, and otherwise removes key. It changes nothing if the map
+// already has that meaning, so an explicit false is kept.
 func (n *node) putFlag(key string, on bool) {
 	if on == n.isTrue(key) {
 		return
@@ -118,7 +121,7 @@ func (n *node) putFlag(key string, on bool) {
 	}
 }
 
-// inline writes a node on one line.
+// inline formats n as YAML on one line, with braces for maps and brackets for lists.
 func (n *node) inline() string {
 	var parts []string
 	switch n.kind {
@@ -138,7 +141,8 @@ func (n *node) inline() string {
 	return n.text
 }
 
-// quoted is like scalar, but also writes the empty text.
+// quoted formats s as a YAML string, in quotes if necessary. Unlike [scalar], it writes an empty string as a pair of
+// quotes.
 func quoted(s string) string {
 	if s == "" {
 		return strconv.Quote(s)
@@ -146,22 +150,25 @@ func quoted(s string) string {
 	return scalar(s)
 }
 
-// isBlock reports whether a node is written on lines of its own.
+// isBlock reports whether n is a non-empty YAML map or list that is written with one entry per line, and not in braces
+// or brackets.
 func (n *node) isBlock() bool { return !n.flow && len(n.pairs)+len(n.items) > 0 }
 
-// isLiteral reports whether a node is a text of several lines that a block after | holds exactly. Such a block takes
-// its indentation from its first line, and loses the line breaks at its end.
+// isLiteral reports whether n is a multi-line string that can be written as a YAML literal block ("|") and read back
+// unchanged. The string must have no invisible characters. It must also have no white space at either end, because a
+// block takes its indentation from its first line and loses its final line breaks.
 func (n *node) isLiteral() bool {
 	hasLines := n.kind == textNode && strings.Contains(n.text, "\n")
 	return hasLines && n.text == strings.TrimSpace(n.text) && !strings.ContainsFunc(n.text, isInvisible)
 }
 
-// comments holds the comments of a file by the key or item that they stand above or after. Those at the
-// end of the file stand above nil.
+// comments holds the comments of a YAML file, indexed by the key or list item that they belong to. The above map has
+// the comments on the lines before a node, and the after map has those that follow a value on its line. Comments at the
+// end of the file are in above[nil].
 type comments struct{ above, after map[*node][]string }
 
-// commentsOf attaches the comments in the lines of a file to the keys and items of its tree, so that each stays with
-// its node when the tree is edited and written again. Those below the last node are kept under nil.
+// commentsOf finds the comments in a YAML file, and attaches each to a key or list item. A comment then stays with its
+// node when the tree is edited and written out again. root is the parsed file, and lines is its text.
 func commentsOf(root *node, lines []string) comments {
 	starts := appendLineStarts(nil, root)
 	compareLine := func(n *node, line int) int { return n.pos.Line - line }
@@ -172,13 +179,13 @@ func commentsOf(root *node, lines []string) comments {
 			continue
 		}
 
-		line := min(tok.Position.Line, len(lines)) // a safeguard, because the lexer's number is used as an index
+		line := min(tok.Position.Line, len(lines)) // a safeguard, because the lexer's line number is used as an index
 		text := "#" + strings.TrimRight(tok.Value, " \t\n")
 		next, _ := slices.BinarySearchFunc(starts, line+1, compareLine) // the first node below the comment
-		// A comment after a value goes with the last node that starts on or before its line. There is none if next is
-		// 0, as in "--- # note" at the top of a file.
+		// A comment after a value belongs to the last node that starts on or before its line. There is no such node if
+		// next is 0, as with "--- # note" at the top of a file.
 		switch {
-		case next > 0 && !strings.HasPrefix(strings.TrimSpace(lines[line-1]), "#"): // it follows a value
+		case next > 0 && !strings.HasPrefix(strings.TrimSpace(lines[line-1]), "#"): // the comment follows a value
 			owner := starts[next-1]
 			found.after[owner] = append(found.after[owner], text)
 		case next < len(starts):
@@ -191,8 +198,8 @@ func commentsOf(root *node, lines []string) comments {
 	return found
 }
 
-// appendLineStarts appends the keys and items below n that [comments.write] puts at the start of a line, in the
-// order of the file.
+// appendLineStarts appends to starts the keys and list items in the YAML tree n that begin a line when the tree is
+// written out. They are appended in file order. Only these nodes can have comments attached.
 func appendLineStarts(starts []*node, n *node) []*node {
 	if !n.isBlock() {
 		return starts
@@ -206,7 +213,8 @@ func appendLineStarts(starts []*node, n *node) []*node {
 	return starts
 }
 
-// write writes a collection on lines of its own, with the comments of its keys and items.
+// write formats the YAML map or list n with one entry per line, and returns the lines. Each entry is written together
+// with its comments from the original file.
 func (c comments) write(n *node) form {
 	var lines form
 	writeLine := func(start *node, text string) {
@@ -240,7 +248,7 @@ func (c comments) write(n *node) form {
 	return lines
 }
 
-// file writes a whole file.
+// file formats the tree root as a complete YAML file, including the comments in c.
 func (c comments) file(root *node) string {
 	return strings.Join(append(c.write(root), c.above[nil]...), "\n") + "\n"
 }

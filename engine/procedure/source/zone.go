@@ -7,12 +7,13 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// zoneName is the IANA name of a time zone.
+// zoneName is a time zone that is decoded from its IANA name, such as "Asia/Ho_Chi_Minh".
 type zoneName struct{ *time.Location }
 
-// UnmarshalText looks the zone up. This is the only place where the engine reads a zone database.
+// UnmarshalText loads the time zone whose IANA name is b. This is the only place where the engine reads the time zone
+// database.
 func (z *zoneName) UnmarshalText(b []byte) (err error) {
-	// These names mean UTC or whatever the machine is set to. Replace them by one that LoadLocation refuses.
+	// Reject these names, which mean UTC or the machine's own zone, by substituting a name that LoadLocation refuses.
 	name := string(b)
 	if name == "" || name == "Local" || name == "localtime" {
 		name = "?"
@@ -22,10 +23,11 @@ func (z *zoneName) UnmarshalText(b []byte) (err error) {
 	return err
 }
 
-// copyTo writes into data the zone's offsets during the calendar's validity. It returns false if one of them
-// is not in whole minutes, as in some places before 1972.
+// copyTo stores the zone's name and UTC offsets in the calendar data, so that the calendar needs no time zone database
+// later. It covers the days from data.From to data.To, including changes such as daylight saving time. It returns false
+// if an offset is not a whole number of minutes, as in some places before 1972.
 func (z zoneName) copyTo(data *calendar.Data) bool {
-	const margin = 2 // days; more than any offset
+	const margin = 2 // days; more than any UTC offset
 	var utc calendar.Zone
 	at := utc.At(data.From-margin, 0).In(z.Location)
 	end := utc.At(data.To+1+margin, 0)
@@ -36,19 +38,19 @@ func (z zoneName) copyTo(data *calendar.Data) bool {
 
 	for offsetSeconds%60 == 0 {
 		_, nextChange := at.ZoneBounds()
-		if nextChange.IsZero() || nextChange.After(end) { // it is zero if the zone never changes again
+		if nextChange.IsZero() || nextChange.After(end) { // zero if the zone never changes again
 			return true
 		}
 
-		// Where a zone follows a yearly rule, ZoneBounds ends each year after 365 days. On the last day of a leap year
-		// that bound does not lie ahead, so advance by at least an hour, or the loop would not end.
+		// Advance by at least an hour, or the loop might never end. For a zone with a yearly rule, ZoneBounds ends each
+		// year after 365 days, so on the last day of a leap year its bound is not in the future.
 		at = calendar.Later(nextChange, at.Add(time.Hour))
-		// A bound may change only the zone's abbreviation, or nothing. The calendar needs just the changes of offset.
+		// Record only changes of offset. A bound may change just the zone's abbreviation, or nothing at all.
 		if _, seconds := at.Zone(); seconds != offsetSeconds {
 			change := calendar.ClockChange{At: at.UTC(), Offset: calendar.Offset(seconds / 60)}
 			data.Changes = append(data.Changes, change)
 			offsetSeconds = seconds
 		}
 	}
-	return false // the loop has met an offset with seconds
+	return false // an offset is not a whole number of minutes
 }

@@ -62,7 +62,7 @@ var commitChecks = []Check{
 		}
 		_, err := s.Command(ctx, "d1", cmd(9))
 		wantError(t, err, store.ErrNotFound)
-		win(t, s, change("d1", id(1), 2, 1, cmd(9))) // an id whose change conflicted may win later
+		win(t, s, change("d1", id(1), 2, 1, cmd(9))) // a command id that met a conflict can still be used
 	}},
 	{Name: "the right sequence with another instant conflicts", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
@@ -128,7 +128,9 @@ var commitChecks = []Check{
 	{Name: "no change at all is answered by nothing", Run: func(t testing.TB, s store.Store) { commit(t, s) }},
 }
 
-// commitAgainstConfigLog checks that a change wins only if it knew every register record before its last entry.
+// commitAgainstConfigLog checks that a store refuses a change that was decided under an outdated configuration.
+// Change.ConfigLog says how far the engine had read the configuration log. The change must conflict if an unread record
+// is dated before the change's last entry.
 func commitAgainstConfigLog(t testing.TB, db store.Store) {
 	records := []store.ConfigLogRecord{record(1, hour(1)), record(2, hour(2)), record(3, hour(2)), record(4, hour(4))}
 	ok(t, db.Append(ctx, "d1", 0, records))
@@ -162,7 +164,7 @@ func commitAgainstConfigLog(t testing.TB, db store.Store) {
 		if outcome.Kind != test.want {
 			t.Errorf("%s: %v, want %v", test.name, outcome.Kind, test.want)
 		}
-		// A conflict reports the register's last position, whichever position the change knew.
+		// A conflict must report the end of the configuration log, whatever the change's ConfigLog was.
 		if outcome.Kind == store.Conflict && outcome.ConfigLog != 4 {
 			t.Errorf("%s: conflict names configuration log position %d, want 4", test.name, outcome.ConfigLog)
 		}
@@ -226,7 +228,8 @@ var batchChecks = []Check{
 	}},
 }
 
-// exactlyOneWins fails unless one outcome is Won and the rest are of kind other.
+// exactlyOneWins fails the test unless exactly one outcome is [store.Won] and all remaining outcomes have the given
+// kind.
 func exactlyOneWins(t testing.TB, out []store.Outcome, other store.OutcomeKind) {
 	t.Helper()
 	won := 0
@@ -242,8 +245,8 @@ func exactlyOneWins(t testing.TB, out []store.Outcome, other store.OutcomeKind) 
 	}
 }
 
-// wantGapless fails unless the district's log is 1..n, each entry of a case after
-// the one before.
+// wantGapless fails the test unless the district's log has exactly n entries, at positions 1 to n. The entries of each
+// case must also appear in order of sequence number, without gaps.
 func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 	t.Helper()
 	position := int64(0)
@@ -263,8 +266,9 @@ func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 	}
 }
 
-// checkPoison applies each of the malformations to one change in a batch of valid ones: the first, a middle one or the
-// last, in turn. That change must fail alone: the others win, and leave no gap in the log.
+// checkPoison checks that one malformed change does not harm the rest of its batch. For each element of malformations,
+// it commits 64 changes of which one is malformed. That change must fail, and the other 63 must be committed without a
+// gap in the district's log.
 func checkPoison(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 
@@ -294,7 +298,8 @@ func checkPoison(t testing.TB, s store.Store) {
 	wantGapless(t, s, "d1", entries)
 }
 
-// malformations are the ways to make an opening with two entries invalid.
+// malformations lists ways to make a valid change invalid. The test checkPoison uses them to show that a store rejects
+// only the bad change in a batch. Each function expects a change that opens a case with two entries.
 var malformations = map[string]func(*store.Change){
 	"a NUL in a text":                   func(c *store.Change) { c.Row.Outcome = "a\x00b" },
 	"text that is not UTF-8":            func(c *store.Change) { c.Row.Outcome = "\xff" },
@@ -340,7 +345,7 @@ var replayChecks = []Check{
 		again(first)
 		win(t, s, change("d1", id(1), 2, 1, cmd(2)))
 		again(first)                             // a replay takes precedence over a conflict
-		again(change("d1", id(1), 3, 1, cmd(1))) // decided again after a conflict
+		again(change("d1", id(1), 3, 1, cmd(1))) // as if the command had been decided again after a conflict
 		if got := journal(t, s, "d1", id(1)); len(got) != 3 {
 			t.Errorf("%d entries, want 3", len(got))
 		}
@@ -404,17 +409,18 @@ const (
 	raceRounds  = 60
 )
 
-// raceCommand sends one change from several callers at once. None may get a conflict with its own
-// command.
+// raceCommand checks that a command takes effect only once when several callers commit it at the same time. One caller
+// must get [store.Won]. The others must get [store.Replayed], and never a conflict.
 func raceCommand(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 	for n := range raceRounds {
-		c := change("d1", id(n/2), int64(n%2), 1, cmd(n)) // an opening, then a move
+		c := change("d1", id(n/2), int64(n%2), 1, cmd(n)) // even rounds open a case, and odd rounds add an entry to it
 		exactlyOneWins(t, commitConcurrently(t, s, slices.Repeat([]store.Change{c}, raceWorkers)), store.Replayed)
 	}
 }
 
-// commitConcurrently commits each change in a separate call, all at once.
+// commitConcurrently commits each change from its own goroutine, all at the same time. It returns the outcomes in the
+// order of the changes.
 func commitConcurrently(t testing.TB, s store.Store, changes []store.Change) []store.Outcome {
 	t.Helper()
 	outcomes := make([]store.Outcome, len(changes))
@@ -440,8 +446,9 @@ func commitConcurrently(t testing.TB, s store.Store, changes []store.Change) []s
 	return outcomes
 }
 
-// raceConfigLog has several callers append at the same positions. Each record that is stored must have been acknowledged
-// exactly once, and each that was acknowledged must be stored.
+// raceConfigLog checks concurrent appends to a district's configuration log, by having several callers compete for the
+// same positions. For each stored record, exactly one append must have succeeded. The record of every successful append
+// must be stored.
 func raceConfigLog(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 

@@ -62,7 +62,7 @@ var configLogChecks = []Check{
 		ok(t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{epoch, record(3, hour(2))}))
 		ok(t, s.Append(ctx, "d1", 3, []store.ConfigLogRecord{record(4, hour(2))}))
 
-		early := change("d1", id(2), 0, 1, cmd(2)) // any other record of that instant would let it pass
+		early := change("d1", id(2), 0, 1, cmd(2)) // would win if the record at hour 2 did not begin an epoch
 		lost := early
 		lost.ConfigLog = 4
 		lost.Epoch = hour(1)
@@ -102,7 +102,7 @@ var configLogChecks = []Check{
 	}},
 	{Name: "a record that overtakes a decision makes it conflict", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		decided := change("d1", id(1), 0, 1, cmd(1)) // at hour 1, knowing record 1
+		decided := change("d1", id(1), 0, 1, cmd(1)) // dated hour 1, and based only on configuration record 1
 		ok(t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{record(2, hour(1).Add(-time.Second))}))
 		o := commit(t, s, decided)[0]
 		wantKind(t, o, store.Conflict)
@@ -170,7 +170,7 @@ var leaseChecks = []Check{
 			return c
 		}
 		win(t, s, fenced(10, first), fenced(11, 0))
-		lease(1, 0) // given up
+		lease(1, 0) // release the lease
 		second := lease(2, time.Hour)
 		if second <= first {
 			t.Fatalf("fence %d after %d, want more", second, first)
@@ -205,7 +205,7 @@ var itemChecks = []Check{
 		a := item("d1", "name", "an", "Nguyễn Văn An")
 		b := item("d1", "name", "binh", "Bình")
 		plan := item("d1", "plan", "an", "x")
-		early := item("d2", "name", "an", "An") // of a district that does not exist yet
+		early := item("d2", "name", "an", "An") // in a district that does not exist yet
 		ok(t, s.PutItems(ctx, "d1", []store.Item{b, plan, a}))
 		ok(t, s.PutItems(ctx, "d2", []store.Item{early}))
 		left := func(kind, district string, want ...store.Item) {
@@ -233,7 +233,7 @@ var itemChecks = []Check{
 		ok(t, s.PutItems(ctx, "d1", []store.Item{a, b}))
 		left("name", "d1", a)
 		left("plan", "d1", plan)
-		ok(t, s.PutItems(ctx, "d1", []store.Item{b})) // erased before
+		ok(t, s.PutItems(ctx, "d1", []store.Item{b})) // deleting an item again is not an error
 		ok(t, s.PutItems(ctx, "d1", nil))
 		left("name", "", a, early)
 	}},
@@ -243,7 +243,7 @@ var itemChecks = []Check{
 			func(n *store.Item) { n.Kind = "" },
 			func(n *store.Item) { n.District = "d2" },
 			func(n *store.Item) { n.Name = "\xff" },
-			func(*store.Item) {}, // twice
+			func(*store.Item) {}, // the same item twice
 		} {
 			bad := good
 			spoil(&bad)
@@ -256,7 +256,8 @@ var itemChecks = []Check{
 	}},
 }
 
-// opening opens a case in a series.
+// opening returns a change that opens the sample case id(c). The store will give the case the next number in the given
+// series, which is a prefix such as "A-".
 func opening(district string, c int, series string) store.Change {
 	ch := change(district, id(c), 0, 1, cmd(c))
 	ch.Row.Number.Series = series
@@ -378,8 +379,8 @@ var numberChecks = []Check{
 	}},
 }
 
-// openInSeries opens count cases of district d1, one commit for each, with ids from first on. It stops at the first
-// that does not win.
+// openInSeries opens count cases in district "d1", each in its own commit, and has the store number them in the given
+// series. The case ids are id(first), id(first+1) and so on. It returns an error as soon as a case is not opened.
 func openInSeries(s store.Store, series string, first, count int) error {
 	for i := range count {
 		out, err := s.Commit(ctx, []store.Change{opening("d1", first+i, series)})

@@ -15,30 +15,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErrInjected is the error of an injected fault. It is returned together with store.ErrUnavailable.
+// ErrInjected is wrapped by every error that [Faulty] injects. Such an error also wraps [store.ErrUnavailable].
 var ErrInjected = errors.New("injected fault")
 
-// Fault describes which call fails, and how.
+// Fault tells a [Faulty] store which calls should fail, and how. The zero Fault fails no call.
 type Fault struct {
-	// Call is the number of the call, counted from 1 since Inject. 0 injects nothing.
+	// Call selects the call that fails, counted from 1 since the last [Faulty.Inject].
 	Call int
-	// Op restricts the count to one method, such as "Commit".
+	// Op, if set, names the only method whose calls are counted for Call, such as "Commit".
 	Op string
-	// After lets the call take effect and loses its result.
+	// After makes the call take effect before it fails, as if the response were lost.
 	After bool
-	// Hang delays the failure until the call's context ends, so that context must be able to end.
+	// Hang makes the call block until its context ends, and then fail. The context must therefore be cancellable.
 	Hang bool
-	// Persistent fails every later call too, like a store that is down.
+	// Persistent makes all later counted calls fail too, as if the store were down.
 	Persistent bool
-	// District replaces Call and Op. It fails every call about that district, and every call about
-	// more than one, like a store of which one machine is down.
+	// District, if set, simulates the failure of the machine that holds this district. Every call that involves the
+	// district fails, and so does every call that involves several or all districts. Call and Op are then ignored.
 	District string
 }
 
-// Faulty wraps a store, counts the calls made to it, and fails or hangs the nth of them, before
-// or after its effect. It is safe for concurrent use.
+// Faulty wraps a store and injects failures, to test how callers recover. It counts calls, and makes a chosen call fail
+// or hang, either before or after the call takes effect. It is safe for concurrent use.
 //
-// A test runs an operation once to count its calls, then once for each call, on a fresh store:
+// A typical test runs an operation once to count its calls. It then repeats the operation on a fresh store for each
+// call, and makes that call fail:
 //
 //	f := storetest.NewFaulty(inner)
 //	f.Inject(storetest.Fault{Call: 3, After: true}) // the third call from now
@@ -49,20 +50,21 @@ type Faulty struct {
 
 	mu    sync.Mutex
 	fault Fault
-	seen  int // calls that count for the fault, since Inject
+	seen  int // calls since Inject that count towards fault.Call
 	ops   []string
-	asked map[string]bool // districts
+	asked map[string]bool // districts that calls have involved since Inject
 	fired bool
 }
 
-// NewFaulty returns a store that passes every call on to inner.
+// NewFaulty returns a store that forwards every call to inner. It injects no failures until [Faulty.Inject] is called.
 func NewFaulty(inner store.Store) *Faulty {
 	f := &Faulty{asked: map[string]bool{}}
 	f.Store = proxy{inner, f}
 	return f
 }
 
-// Inject replaces the fault and restarts the count.
+// Inject makes f the fault for the following calls, replacing any earlier fault. It also resets the call count and the
+// results of Calls, Asked and Fired.
 func (s *Faulty) Inject(f Fault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -80,22 +82,23 @@ func (s *Faulty) Calls() []string {
 	return append([]string(nil), s.ops...)
 }
 
-// Asked returns the districts that calls since Inject were about, sorted. The name "" stands for a
-// call about all.
+// Asked returns the sorted names of the districts that calls have involved since the last [Faulty.Inject]. The name ""
+// stands for a call that involved all districts.
 func (s *Faulty) Asked() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Sorted(maps.Keys(s.asked))
 }
 
-// Fired reports whether the fault has hit a call since Inject.
+// Fired reports whether a call has been made to fail since the last [Faulty.Inject].
 func (s *Faulty) Fired() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.fired
 }
 
-// enter counts a call and returns the fault if it hits this call.
+// enter records a call of the store method named op, and decides whether the call must fail. If so, it returns the
+// injected fault and true.
 func (t target) enter(op string) (Fault, bool) {
 	faulty := t.faulty
 	faulty.mu.Lock()
@@ -107,8 +110,8 @@ func (t target) enter(op string) (Fault, bool) {
 	}
 
 	if faulty.fault.District != "" {
-		// This imitates one machine being down. A call about all districts ("") or about several is taken to need that
-		// machine too.
+		// Simulate one machine being down. A call that involves all districts ("") or several districts is assumed to
+		// need that machine too.
 		isHit := slices.ContainsFunc(t.districts, func(name string) bool {
 			return name == faulty.fault.District || name == "" || name != t.districts[0]
 		})
@@ -131,7 +134,8 @@ func (t target) enter(op string) (Fault, bool) {
 	return faulty.fault, true
 }
 
-// fail returns the error of a faulty call, after waiting if the fault hangs.
+// fail returns the injected error for a call of the store method named op. If f.Hang is set, it first waits until ctx
+// ends.
 func (f Fault) fail(ctx context.Context, op string) error {
 	if f.Hang {
 		<-ctx.Done()
@@ -140,19 +144,22 @@ func (f Fault) fail(ctx context.Context, op string) error {
 	return fmt.Errorf("%s: %w: %w", op, store.ErrUnavailable, ErrInjected)
 }
 
-// do makes a call, unless a fault hits it before its effect.
+// do injects faults into one call of a store method. The op parameter is the method's name, and the function makes the
+// real call. If no fault applies, the function's result is returned. Otherwise the injected error is returned, and the
+// function runs only if Fault.After is set.
 func do(ctx context.Context, s target, op string, call func() error) error {
 	f, hit := s.enter(op)
 	if !hit {
 		return call()
 	}
 	if f.After {
-		_ = call() // the result is lost
+		_ = call() // simulate a lost response
 	}
 	return f.fail(ctx, op)
 }
 
-// get is do for a call that returns a value.
+// get runs one call of the store method named op, with fault injection. It is like [do], but for a method that returns
+// a value. On any error it returns the zero value.
 func get[T any](ctx context.Context, s target, op string, call func() (T, error)) (T, error) {
 	var v, none T
 	err := do(ctx, s, op, func() (err error) {
@@ -165,7 +172,8 @@ func get[T any](ctx context.Context, s target, op string, call func() (T, error)
 	return v, nil
 }
 
-// stream is do for an iterator. The fault comes before the first element or after the last.
+// stream wraps the iterator from the store method named op, with fault injection. If a fault applies, the iterator
+// yields the injected error instead of any elements. If Fault.After is set, it yields the error after the last element.
 func stream[T any](ctx context.Context, s target, op string, call iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		f, hit := s.enter(op)
@@ -183,14 +191,16 @@ func stream[T any](ctx context.Context, s target, op string, call iter.Seq2[T, e
 	}
 }
 
-// proxy passes each call to the inner store unless a fault hits it. It does not embed the store, so
-// that the compiler finds a method missing here. Close is not counted and never fails on purpose.
+// proxy implements [store.Store] for [Faulty], by forwarding each call to inner unless the call must fail. It does not
+// embed inner, so that the compiler reports any new method that lacks fault injection. Close and MixesDistricts are not
+// counted and never get a fault.
 type proxy struct {
 	inner  store.Store
 	faulty *Faulty
 }
 
-// target says which districts a call is about. The name "" stands for all.
+// target holds the districts that one store call involves, so that [Faulty] can decide whether the call must fail. The
+// name "" stands for all districts.
 type target struct {
 	faulty    *Faulty
 	districts []string
@@ -198,7 +208,8 @@ type target struct {
 
 func (s proxy) of(districts ...string) target { return target{s.faulty, districts} }
 
-// ofAll is of for a call in which no names mean all.
+// ofAll notes which districts a store call involves, so that [Faulty] can decide whether the call must fail. It is for
+// methods in which an empty list means all districts.
 func (s proxy) ofAll(districts []string) target {
 	if len(districts) == 0 {
 		return s.of("")

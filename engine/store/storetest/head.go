@@ -15,8 +15,8 @@ var headChecks = []Check{
 	{Name: "a head shows outdated summaries exactly when there are some", Run: checkHeadOfSummaries},
 }
 
-// checkHead gives three districts different logs, cursors, timers, summaries and items, and checks that each head shows
-// those of its own district.
+// checkHead checks every field of the [store.District] values that Districts returns. It gives three districts
+// different entries, cursors, timers, summaries and items, so that a value taken from the wrong district is noticed.
 func checkHead(t testing.TB, db store.Store) {
 	enrol(t, db, "busy", "idle", "other")
 	setWake(t, db, "busy", 1, 0, hour(30))
@@ -24,7 +24,7 @@ func checkHead(t testing.TB, db store.Store) {
 	win(t, db, change("busy", id(3), 0, 7, uuid.Nil))
 	setWake(t, db, "other", 1, 0, hour(10))
 
-	// The head has no field for the cursor "feed", which must not show in any other.
+	// store.District has no field for the cursor "feed", so its value must not appear in any field.
 	cursors := map[string]int64{
 		store.DeliveryCursor: 2, store.SummaryCursor: 3, store.CorrectionCursor: 4, store.RenewalCursor: 9 << 40,
 		"feed": 5,
@@ -34,7 +34,7 @@ func checkHead(t testing.TB, db store.Store) {
 	}
 	ok(t, db.SetCursor(ctx, "other", store.SummaryCursor, 0, 1))
 
-	// The head shows the lowest edition and the earliest refresh within it, so the refresh of edition 8 must not count.
+	// NextRenewal covers only the summaries of the lowest edition, so the earlier time in edition 8 must be ignored.
 	setRenewal(t, db, "busy", 1, 7, hour(50))
 	setRenewal(t, db, "busy", 2, 7, hour(40))
 	setRenewal(t, db, "busy", 3, 8, hour(5))
@@ -56,14 +56,15 @@ func checkHead(t testing.TB, db store.Store) {
 	}
 	wantHeads(t, db, busy, idle, other)
 
-	// An item without a value deletes the stored one.
+	// An item without a value deletes the stored item.
 	ok(t, db.PutItems(ctx, "busy", []store.Item{{Kind: child.Kind, Name: "a"}, {Kind: child.Kind, Name: "b"}}))
 	busy.HasDeferredChildren = false
 	wantHeads(t, db, busy, idle, other)
 }
 
-// wantHeads reads all heads in each way for which a store may have a statement of its own: without names, with several
-// and with one.
+// wantHeads fails the test unless s.Districts returns want, which must list all districts in order of name. It calls
+// Districts with no names, with each single name and with all names, because a store may use a different SQL statement
+// for each form.
 func wantHeads(t testing.TB, s store.Store, want ...store.District) {
 	t.Helper()
 	all, err := s.Districts(ctx)
@@ -84,7 +85,9 @@ func wantHeads(t testing.TB, s store.Store, want ...store.District) {
 	same(t, "the heads named", named, want)
 }
 
-// checkHeadOfSummaries compares the head with Outdated. The scheduler relies on the head to tell it when to call that.
+// checkHeadOfSummaries checks that a store gives two consistent answers about whether any case summary must be
+// recomputed. [store.District.HasOutdated] is the cheap answer, and must be true exactly when s.Outdated finds a
+// summary. The engine skips the call to Outdated if HasOutdated is false.
 func checkHeadOfSummaries(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 	compare := func() {
@@ -104,8 +107,8 @@ func checkHeadOfSummaries(t testing.TB, s store.Store) {
 	}
 
 	compare()
-	// Each step adds a summary that changes the head's lowest edition, or the earliest refresh within it. The last has
-	// edition 0, which the head must not confuse with having no summary.
+	// Each step adds a summary with another edition (version) or refresh time. The last step has edition 0, which the
+	// store must not confuse with having no summaries.
 	steps := []struct {
 		edition   int64
 		refreshAt time.Time
@@ -116,7 +119,8 @@ func checkHeadOfSummaries(t testing.TB, s store.Store) {
 	}
 }
 
-// setRenewal writes a summary of case n.
+// setRenewal stores a summary for the sample case id(n), with the given Edition (version) and RefreshAt. These two
+// fields determine when the summary must be recomputed.
 func setRenewal(t testing.TB, s store.Store, district string, n int, edition int64, at time.Time) {
 	t.Helper()
 	row := summary(n, 1)

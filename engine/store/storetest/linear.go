@@ -25,38 +25,41 @@ const (
 
 var linearDistricts = []string{"d1", "d2"}
 
-// caller is one of the concurrent clients.
+// caller is one of the concurrent clients in the linearizability check. It makes random calls to the store, and records
+// them in history.
 type caller struct {
 	worker  int
 	shared  *workload
 	rnd     *rand.Rand
-	seen    map[store.Key]store.Row // the latest state it knows of each case
+	seen    map[store.Key]store.Row // the latest state of each case that this caller has observed
 	history []porcupine.Operation
 }
 
-// workload is the state that the callers share.
+// workload is the state that all callers in the linearizability check share.
 type workload struct {
 	s     store.Store
 	begun time.Time
 
 	mu   sync.Mutex
-	sent []store.Change // by any caller, for resending
+	sent []store.Change // the changes of all callers, so that any caller can send one again
 }
 
-// checkLinearizable has concurrent callers commit and read a few cases. Each log must grow without
-// gaps and end up with exactly the acknowledged entries, and the calls must be linearizable. This
-// catches a commit that reads before it locks, assigns positions outside the lock, or checks for
-// conflicts before replays.
+// checkLinearizable checks that concurrent commits and reads of a few cases behave as if they had run one at a time.
+// Each district's log must also grow without gaps, and contain exactly the acknowledged entries.
+//
+// This catches a store that reads before it locks, assigns log positions outside the lock, or checks for a conflict
+// before it checks for a repeated command.
 func checkLinearizable(t testing.TB, s store.Store) {
 	history := runCallers(t, s)
 	wantLogged(t, s, history)
-	if !t.Failed() { // with a wrong log the search would only fail slowly
+	if !t.Failed() { // if the log is wrong, the search would also fail, but slowly
 		wantLinearizable(t, history)
 	}
 }
 
-// runCallers runs the callers against an empty store and returns the history of their calls. Meanwhile one reader
-// follows each log, to catch a gap that a later commit would fill.
+// runCallers makes random concurrent calls to an empty store, and returns all the calls with their results for the
+// linearizability check. Meanwhile it tails each district's log, to catch a temporary gap that a later commit would
+// fill.
 func runCallers(t testing.TB, s store.Store) []porcupine.Operation {
 	enrol(t, s, linearDistricts...)
 	shared := &workload{s: s, begun: time.Now()}
@@ -95,8 +98,9 @@ func runCallers(t testing.TB, s store.Store) []porcupine.Operation {
 	return history
 }
 
-// wantLinearizable fails unless the calls can be ordered, each between its start and its return, so
-// that a sequential store would give the same results.
+// wantLinearizable fails the test unless the recorded calls are linearizable. For each case, there must be an order of
+// the calls in which a sequential store would give the same results. That order must place each call between its start
+// and its return.
 func wantLinearizable(t testing.TB, history []porcupine.Operation) {
 	for _, part := range caseModel.Partition(history) {
 		if got := porcupine.CheckOperationsTimeout(caseModel, part, linearTimeout); got != porcupine.Ok {
@@ -106,7 +110,8 @@ func wantLinearizable(t testing.TB, history []porcupine.Operation) {
 	}
 }
 
-// follow reads a log as it grows, and fails if it sees a gap. Once stop is closed, it reads to the end one last time.
+// follow tails a district's log while other goroutines commit, and fails the test if a position is skipped. After stop
+// is closed, it reads to the end of the log once more and returns.
 func follow(t testing.TB, s store.Store, district string, stop <-chan struct{}) {
 	seen := int64(0)
 	isLastPass := false
@@ -136,8 +141,8 @@ func follow(t testing.TB, s store.Store, district string, stop <-chan struct{}) 
 	}
 }
 
-// wantLogged fails unless the logs hold exactly the acknowledged entries, at the acknowledged
-// positions.
+// wantLogged fails the test unless each district's log contains exactly the entries of the successful commits in
+// history. Each entry must be at the position that its commit reported.
 func wantLogged(t testing.TB, s store.Store, history []porcupine.Operation) {
 	acknowledged := map[string]map[int64]store.Record{}
 	for _, district := range linearDistricts {
@@ -147,8 +152,7 @@ func wantLogged(t testing.TB, s store.Store, history []porcupine.Operation) {
 	for _, op := range history {
 		in := op.Input.(opInput)
 		outcome := op.Output.(opOutput).outcome
-		// Only a commit that won has added entries. A read has no change, and a replay repeats an entry that has won
-		// before.
+		// Only a commit with the outcome Won adds entries.
 		if in.change != nil && outcome.Kind == store.Won {
 			for _, entry := range asStored(in.change, outcome.Position) {
 				acknowledged[in.key.District][entry.Position] = entry
@@ -164,7 +168,7 @@ func wantLogged(t testing.TB, s store.Store, history []porcupine.Operation) {
 	}
 }
 
-// call makes one random call, usually a commit.
+// call makes one random call to the store and records it. Five calls in eight are commits, and the others are reads.
 func (c *caller) call() error {
 	switch c.rnd.Intn(8) {
 	case 0:
@@ -183,7 +187,8 @@ func (c *caller) key() store.Key {
 
 func (c *caller) now() int64 { return int64(time.Since(c.shared.begun)) }
 
-// observe adds a call to the history and updates what the caller knows.
+// observe records a completed store call, with its start and end times from c.now, for the linearizability check. It
+// also saves what the call revealed about the case in c.seen, because this client bases its next change on that.
 func (c *caller) observe(in opInput, called int64, out opOutput, returned int64) {
 	op := porcupine.Operation{ClientId: c.worker, Input: in, Call: called, Output: out, Return: returned}
 	c.history = append(c.history, op)
@@ -233,14 +238,15 @@ func (c *caller) readRows() error {
 	return nil
 }
 
-// readCommand looks up a command that was sent recently, or is still in flight.
+// readCommand asks the store for the entry of a recently sent command, and records the call for the linearizability
+// check. The command's commit may still be in progress.
 func (c *caller) readCommand() error {
 	ch, found := c.recentChange()
 	command := uuid.Nil
 	if found {
 		command = lastEntry(&ch).Command
 	}
-	// There is nothing to look up before the first change is sent, or if the change has no command id.
+	// Read a row instead if no change has been sent yet, or if the change has no command id.
 	if command == uuid.Nil {
 		return c.readRow(c.key())
 	}
@@ -248,8 +254,8 @@ func (c *caller) readCommand() error {
 	key := changedKey(&ch)
 	called := c.now()
 	entry, err := c.shared.s.Command(ctx, key.District, command)
-	// A change that has lost, or has not won yet, has no entry. That is observed as the zero entry, for the model to
-	// judge.
+	// ErrNotFound is normal for a command that conflicted or is not yet committed. Record it as the zero entry, and let
+	// the model decide whether it was correct.
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("command: %w", err)
 	}
@@ -258,7 +264,9 @@ func (c *caller) readCommand() error {
 	return nil
 }
 
-// commit sends one to four changes based on what the caller knows.
+// commit sends a batch of one to four random changes to the store, and records their outcomes for the linearizability
+// check. The changes are based on the state that this caller last saw, so they often conflict with those of other
+// callers.
 func (c *caller) commit() error {
 	size := 1
 	if c.rnd.Intn(3) == 0 { // the changes of a batch can also collide with each other
@@ -269,7 +277,7 @@ func (c *caller) commit() error {
 		batch[i] = c.draw()
 	}
 	if c.rnd.Intn(2) == 0 {
-		runtime.Gosched() // let the knowledge grow stale
+		runtime.Gosched() // give other callers a chance to make the batch stale
 	}
 
 	called := c.now()
@@ -291,20 +299,19 @@ func (c *caller) commit() error {
 		c.observe(opInput{key: changedKey(ch), change: ch}, called, opOutput{outcome: outcome}, returned)
 	}
 
-	// observe has already taken the case's seq from the conflict, so this read mainly gives the model one more call to
-	// check.
+	// After a conflict, read the case again. This mainly gives the linearizability check one more call to verify.
 	if outcomes[0].Kind == store.Conflict {
 		return c.readRow(changedKey(&batch[0]))
 	}
 	return nil
 }
 
-// changedKey returns the key of the case that a change is for.
 func changedKey(c *store.Change) store.Key {
 	return store.Key{District: c.Row.District, Case: c.Row.Case}
 }
 
-// recentChange picks a change that some caller sent recently.
+// recentChange picks at random one of the last few changes that any caller has sent. It returns false if no change has
+// been sent yet.
 func (c *caller) recentChange() (store.Change, bool) {
 	c.shared.mu.Lock()
 	defer c.shared.mu.Unlock()
@@ -315,8 +322,10 @@ func (c *caller) recentChange() (store.Change, bool) {
 	return c.shared.sent[n-1-c.rnd.Intn(min(n, 2*linearWorkers))], true
 }
 
-// draw returns a change based on what the caller knows, or sometimes an earlier change again. Every
-// new change has a unique Follows, which tells its row from that of a rival with the same Seq.
+// draw returns a random change to commit in the linearizability check. The change is usually new, and is based on the
+// state of the case that this client last saw. One time in five, it is a retry of a recent change.
+//
+// Each new change has a unique Row.Follows, so that a later read shows which of two competing changes was stored.
 func (c *caller) draw() store.Change {
 	// A change that is sent again imitates a retry, which may race with the first attempt.
 	if c.rnd.Intn(5) == 0 {
@@ -340,31 +349,33 @@ func (c *caller) draw() store.Change {
 	return ch
 }
 
-// opInput is a commit if change is set, else a lookup if command is set, else a read of the row. A
-// command id is only ever used for one case.
+// opInput describes one store call in the linearizability check. The call is a commit if the change field is set, and a
+// lookup of a command's entry if the command field is set. Otherwise it is a read of the case's row. Every call
+// concerns one case, because the check never uses a command id for two cases.
 type opInput struct {
 	key     store.Key
 	change  *store.Change
 	command uuid.UUID
 }
 
-// opOutput is the outcome of a commit, the entry of a command, or a row. The last two are zero if
-// not found.
+// opOutput is the result of one store call in the linearizability check. A commit sets outcome, a lookup of a command
+// sets entry, and a read of a case sets row. The entry or row is zero if it was not found.
 type opOutput struct {
 	outcome store.Outcome
 	entry   store.Record
 	row     store.Row
 }
 
-// caseState is the model of a case: its row, the position of its last entry, and its accepted
-// commands.
+// caseState is the state of one case in the linearizability check's model of a correct store. It holds the case's row,
+// the log position of its last entry, and the commands accepted so far.
 type caseState struct {
-	row      store.Row // zero before the opening
+	row      store.Row // zero until the case is opened
 	position int64
 	last     *accepted
 }
 
-// accepted is an immutable list of the entries of accepted commands, newest first.
+// accepted is an immutable linked list of the journal entries that accepted commands created, newest first. The model
+// uses it to recognise a repeated command.
 type accepted struct {
 	entry  store.Record
 	before *accepted
@@ -388,7 +399,9 @@ func (v *accepted) equal(w *accepted) bool {
 	return true
 }
 
-// step reports whether a sequential store could return out for in, and returns the next state.
+// step is the step function of the linearizability model. It reports whether a correct store could answer the given
+// input with the given output. The receiver is the case's state before the call, and the second result is the state
+// after it.
 func (s caseState) step(in opInput, out opOutput) (bool, caseState) {
 	if in.change != nil {
 		return s.stepCommit(in.change, in.key.Case, out.outcome)
@@ -403,9 +416,12 @@ func (s caseState) step(in opInput, out opOutput) (bool, caseState) {
 	return out.entry.Command == uuid.Nil, s
 }
 
-// stepCommit is step for a commit.
+// stepCommit is the part of the linearizability model that handles commits. It reports whether a correct store could
+// answer the change with the given outcome. The receiver is the case's state before the commit, and the second result
+// is the state after it.
 func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.Outcome) (bool, caseState) {
-	// A replay takes precedence over a conflict, because the retry of a change that has won is stale as well.
+	// Check for a repeated command before checking for a conflict, because the retry of a committed change is also
+	// stale.
 	last := lastEntry(c)
 	if last.Command != uuid.Nil {
 		if first := s.last.find(last.Command); first != nil {
@@ -413,7 +429,7 @@ func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.O
 		}
 	}
 
-	// A conflict reports register position 1, because enrol gives each district its only record.
+	// A conflict must report configuration log position 1, because each test district has only the record from enrol.
 	isStale := s.row.Seq != c.Expect || !s.row.At.Equal(c.Since)
 	if isStale {
 		return outcome.Kind == store.Conflict && outcome.Seq == s.row.Seq && outcome.ConfigLog == 1, s
@@ -429,7 +445,7 @@ func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.O
 	return outcome.Kind == store.Won && outcome.Seq == c.Row.Seq && outcome.Position > s.position, next
 }
 
-// lastEntry returns the last entry of a change, which carries its command id, if any.
+// lastEntry returns the last entry of a change. In these tests, that is the entry that carries any command id.
 func lastEntry(c *store.Change) store.Record { return c.Entries[len(c.Entries)-1] }
 
 func sameEntry(a, b *store.Record) bool {
@@ -441,7 +457,8 @@ func sameRow(a, b *store.Row) bool {
 	return a.District == b.District && a.Case == b.Case && a.Seq == b.Seq && a.Follows == b.Follows
 }
 
-// caseModel is the sequential model of the ports Committer and Cases, partitioned by case.
+// caseModel tells the linearizability checker Porcupine how a correct store handles commits and reads when they run one
+// at a time. Each case is checked separately.
 var caseModel = porcupine.Model{
 	Partition: partitionByCase,
 	Init:      func() any { return caseState{} },
@@ -455,7 +472,8 @@ var caseModel = porcupine.Model{
 	Hash: func(state any) uint64 { return uint64(state.(caseState).row.Seq) },
 }
 
-// partitionByCase splits a history into the calls on each case.
+// partitionByCase groups the recorded store calls by case, so that each case can be checked for linearizability
+// separately.
 func partitionByCase(history []porcupine.Operation) [][]porcupine.Operation {
 	var parts [][]porcupine.Operation
 	index := map[store.Key]int{}

@@ -17,8 +17,8 @@ var loadChecks = []Check{
 	{Name: "the private values of many cases are those of each, sorted", Run: checkPrivateOfMany},
 }
 
-// checkLoad checks that Load answers each key in its place, with the whole journal, even if a key repeats or has no
-// case.
+// checkLoad checks that Load returns one result per key, in the order of the keys and with the whole journal. The keys
+// include a duplicate, and some keys of cases that do not exist.
 func checkLoad(t testing.TB, db store.Store) {
 	enrol(t, db, "d1", "d2")
 	moved := change("d1", id(1), 2, 1, cmd(2))
@@ -27,7 +27,7 @@ func checkLoad(t testing.TB, db store.Store) {
 	ended := change("d2", id(1), 0, 1, uuid.Nil) // the same id in another district is another case
 	ended.Row.Outcome = "granted"
 	ended.Row.Number.Series = "A-"
-	long := change("d1", id(3), 0, 300, uuid.Nil) // more than a page of Journal
+	long := change("d1", id(3), 0, 300, uuid.Nil) // longer than the pages in which a store reads a journal
 	win(t, db, change("d1", id(1), 0, 2, uuid.Nil), change("d1", id(2), 0, 1, cmd(1)), long)
 	win(t, db, moved, ended)
 	ended.Row.Number.Count = 1 // the store has assigned the first number of the series
@@ -48,7 +48,7 @@ func checkLoad(t testing.TB, db store.Store) {
 	ok(t, err)
 	same(t, "cases", got, want)
 
-	clear(got[0].Journal[0].Bytes) // they belong to the caller
+	clear(got[0].Journal[0].Bytes) // the returned bytes belong to the caller, so this must not affect the store
 	got, err = db.Load(ctx, keys)
 	ok(t, err)
 	same(t, "cases that are loaded again", got, want)
@@ -58,7 +58,8 @@ func checkLoad(t testing.TB, db store.Store) {
 	same(t, "cases", len(none), 0)
 }
 
-// checkLoadIsOfOneMoment loads a case while it moves. A row that disagrees with its journal would count as damage.
+// checkLoadIsOfOneMoment checks that Load reads a case's row and journal atomically, by loading the case while another
+// goroutine adds entries. The engine would treat a row that disagrees with its journal as corrupt data.
 func checkLoadIsOfOneMoment(t testing.TB, s store.Store) {
 	const transitions = 60
 	enrol(t, s, "d1")
@@ -90,8 +91,9 @@ func checkLoadIsOfOneMoment(t testing.TB, s store.Store) {
 	}
 }
 
-// checkPrivateOfMany checks that Private answers each id in its place, sorted by seq and name. A case without values
-// and a case of another district get none.
+// checkPrivateOfMany checks that Private returns the personal values of several cases in the order of the given ids.
+// Each case's values must be sorted by Seq and Name. The result must be empty for a case without values, and for a case
+// of another district.
 func checkPrivateOfMany(t testing.TB, s store.Store) {
 	enrol(t, s, "d1", "d2")
 	value := func(seq int64, name, text string) store.PrivateValue {
@@ -122,7 +124,9 @@ func checkPrivateOfMany(t testing.TB, s store.Store) {
 	same(t, "private values", len(none), 0)
 }
 
-// checkLoadOfCorrupt damages the second entry of one case, and loads it with another.
+// checkLoadOfCorrupt checks that one corrupt journal entry does not make Load fail. The damaged case must come back
+// with its earlier entries and an error in Damage, and another case must come back intact. The damage parameter is
+// Capabilities.Corrupt.
 func checkLoadOfCorrupt(t *testing.T, s store.Store, damage func(testing.TB, store.Store, string, int64)) {
 	enrol(t, s, "d1")
 	broken := change("d1", id(1), 0, 3, cmd(1))

@@ -18,14 +18,15 @@ var modelChecks = []Check{
 	{Name: "any sequence of operations agrees with a simple model", Random: true, Run: checkAgainstModel},
 }
 
-// checkAgainstModel applies random operations to the store and to a model, and compares the results.
+// checkAgainstModel is a property test. It applies random operations both to the store and to a simple in-memory model,
+// and fails if their results differ.
 func checkAgainstModel(t testing.TB, s store.Store) {
 	run := 0
 	rapid.Check(t, func(r *rapid.T) {
 		run++ // each run has its own districts, because the store is not emptied
 		m := &model{s: s, districts: map[string]*modelDistrict{}}
 		for _, name := range []string{"a", "b"} {
-			// The hash makes the name differ from those of other runs.
+			// Add a hash, so that the name differs from those of other runs.
 			name += string(rune('0'+run%10)) + fullHex(string(rune(run)))[:8]
 			ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.ConfigLogRecord{record(1, start)}))
 
@@ -45,7 +46,8 @@ func checkAgainstModel(t testing.TB, s store.Store) {
 	})
 }
 
-// rapidTB reports failures to rapid, which then shrinks the sequence.
+// rapidTB is a testing.TB that reports failures to the property testing library rapid, so that rapid can shrink the
+// failing sequence of operations.
 type rapidTB struct {
 	testing.TB
 	r *rapid.T
@@ -57,7 +59,8 @@ func (x rapidTB) Fatalf(f string, a ...any) { x.r.Fatalf(f, a...) }
 func (x rapidTB) Errorf(f string, a ...any) { x.r.Errorf(f, a...) }
 func (x rapidTB) Error(a ...any)            { x.r.Error(a...) }
 
-// model is the simplest possible description of a store.
+// model pairs the store under test with a simple in-memory copy of what the store should contain. Its methods commit,
+// append, due, erase and compare are the random operations of checkAgainstModel.
 type model struct {
 	s         store.Store
 	names     []string
@@ -82,8 +85,8 @@ func (m *model) district(r *rapid.T) (string, *modelDistrict) {
 	return name, m.districts[name]
 }
 
-// commit sends one to four changes, some of them stale, replayed, behind the register or malformed,
-// and compares their outcomes with the model's.
+// commit sends a batch of one to four random changes to the store, and checks that the outcomes are those that the
+// model predicts. Some of the changes are stale, repeat a command, use an outdated configuration or are malformed.
 func (m *model) commit(r *rapid.T) {
 	t := rapidTB{nil, r}
 
@@ -99,7 +102,7 @@ func (m *model) commit(r *rapid.T) {
 	got, err := m.s.Commit(ctx, batch)
 	ok(t, err)
 
-	// The model knows only the sentinel of an error, so errors are compared apart from the rest.
+	// The model predicts only the sentinel error, so compare errors with errors.Is and then clear them.
 	for i := range got {
 		if !errors.Is(got[i].Err, want[i].Err) {
 			t.Fatalf("change %d: error %v, want %v", i, got[i].Err, want[i].Err)
@@ -110,7 +113,8 @@ func (m *model) commit(r *rapid.T) {
 	same(t, "outcomes", got, want)
 }
 
-// draw returns a random change for one of five cases of a district.
+// draw returns a random change to one of five cases in the named district, for the property test. Some changes are
+// deliberately stale, repeat a command id, use an outdated configuration or are malformed.
 func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Change {
 	caseID := id(rapid.IntRange(1, 5).Draw(rt, "case"))
 	expect := district.row(caseID).Seq
@@ -119,25 +123,26 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 	}
 
 	command := uuid.Nil
-	// A change without a command id is never replayed. The others share a few ids, so that some of them are.
+	// Choose from only a few command ids, so that some commands are repeated.
 	if rapid.Bool().Draw(rt, "by command") {
 		command = cmd(rapid.IntRange(1, 12).Draw(rt, "command"))
 	}
 
 	ch := change(name, caseID, expect, rapid.IntRange(1, 3).Draw(rt, "entries"), command)
 	ch.Row.At = district.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(rt, "minutes")) * time.Minute)
-	// A draw of 8 or 9 leaves the change one record behind the register. A negative wake sets no timer.
+	// A draw of 8 or 9, divided by 8, gives 1, which makes the change miss the last configuration record. Below, a
+	// negative draw sets no timer.
 	ch.ConfigLog = int64(len(district.configLog) - rapid.IntRange(0, 9).Draw(rt, "behind the configuration log")/8)
 	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)
 	}
-	// Since usually matches the stored row. Otherwise it keeps the default of change, which may cause a conflict.
+	// Usually make Since match the stored row. Otherwise keep the default value, which may cause a conflict.
 	if expect > 0 && rapid.IntRange(0, 9).Draw(rt, "another past") > 0 {
 		ch.Since = district.row(caseID).At
 	}
 
-	// Repair times that would make the change malformed: Since is zero if a stale change expects entries of a case that
-	// has none, and At may have been drawn before Since. The model knows only the malformation drawn below.
+	// The random choices above can give invalid times. Repair them, because the model recognises only one kind of
+	// malformed change: the NUL in Outcome below.
 	if ch.Since.IsZero() != (expect == 0) || ch.Row.At.Before(ch.Since) {
 		ch.Since = hour(expect)
 		ch.Row.At = hour(expect + 1)
@@ -152,7 +157,7 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 	return ch
 }
 
-// row returns the row of a case, or the zero Row before its opening.
+// row returns the row that the store should have for the case, or the zero Row if the case has not been opened.
 func (d *modelDistrict) row(c uuid.UUID) (row store.Row) {
 	if mc := d.cases[c]; mc != nil {
 		row = mc.row
@@ -160,9 +165,10 @@ func (d *modelDistrict) row(c uuid.UUID) (row store.Row) {
 	return row
 }
 
-// decide returns the outcome that a store must give a change, and applies the change to the model if it wins.
+// decide returns the outcome that a correct store must report for a change. If the outcome is Won, decide also applies
+// the change to the model.
 func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
-	if ch.Row.Outcome == "\x00" { // the only malformation that draw makes
+	if ch.Row.Outcome == "\x00" { // the only malformed change that the test generates
 		return store.Outcome{Kind: store.Failed, Err: store.ErrInvalid}
 	}
 	// A change without a command id is not found here, because apply does not record uuid.Nil.
@@ -170,7 +176,7 @@ func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
 
-	// A change must have known the latest state of its case, and every register record before its own time.
+	// A change conflicts if its case has changed, or if it missed a configuration record dated before the change.
 	was := d.row(ch.Row.Case)
 	isStale := was.Seq != ch.Expect || !was.At.Equal(ch.Since)
 	unknownRecords := d.configLog[ch.ConfigLog:]
@@ -183,7 +189,8 @@ func (d *modelDistrict) decide(ch *store.Change) store.Outcome {
 	return store.Outcome{Kind: store.Won, Seq: ch.Row.Seq, Position: position}
 }
 
-// apply records a change that has won, and returns the position of its first entry in the log.
+// apply updates the model with a successfully committed change. It returns the position of the change's first entry in
+// the district's log.
 func (d *modelDistrict) apply(ch *store.Change) int64 {
 	first := int64(len(d.log)) + 1
 	for _, entry := range asStored(ch, first) {
@@ -200,14 +207,15 @@ func (d *modelDistrict) apply(ch *store.Change) int64 {
 	stored.row = ch.Row
 	stored.private = append(stored.private, ch.Private...)
 
-	// draw picks times on either side of d.last, so a change can win with an earlier time, which must not move it back.
+	// d.last is the latest time in the district, so a change with an earlier time leaves it alone.
 	if ch.Row.At.After(d.last) {
 		d.last = ch.Row.At
 	}
 	return first
 }
 
-// append adds a register record, which is sometimes at a stale position or in the past.
+// append tries to add a random record to a district's configuration log, and checks that the store responds as the
+// model predicts. Some records must be refused, because they have an outdated position or are dated in the past.
 func (m *model) append(r *rapid.T) {
 	t := rapidTB{nil, r}
 	name, district := m.district(r)
@@ -227,7 +235,7 @@ func (m *model) append(r *rapid.T) {
 	}
 }
 
-// due compares the cases that are due at a random time.
+// due checks that the store and the model agree on which cases have a timer due at a random time.
 func (m *model) due(r *rapid.T) {
 	t := rapidTB{nil, r}
 	name, district := m.district(r)
@@ -247,7 +255,8 @@ func (m *model) due(r *rapid.T) {
 	same(t, "due", got, want)
 }
 
-// erase erases the private values of a random case, and compares their number.
+// erase erases all personal values of a random case, and checks that the store erased as many values as the model
+// holds.
 func (m *model) erase(r *rapid.T) {
 	t := rapidTB{nil, r}
 	name, district := m.district(r)
@@ -264,8 +273,8 @@ func (m *model) erase(r *rapid.T) {
 	same(t, "erased", erased, want)
 }
 
-// compare checks the logs, rows, private values and next sweeps against the model. It is one of the random steps
-// rather than a check after each, which would be slow on a server.
+// compare checks each district's log, case rows, personal values and NextSweep against the model. It runs as one of the
+// random operations, because running it after every operation would be slow on a database server.
 func (m *model) compare(r *rapid.T) {
 	t := rapidTB{nil, r}
 	for _, name := range m.names {
@@ -284,13 +293,14 @@ func (m *model) compare(r *rapid.T) {
 		ok(t, err)
 		same(t, "rows", got, want)
 
-		// A store keeps a bound instead of the exact wake time, so the next sweep may come early. Zero means never.
+		// NextSweep is when the engine next looks for due timers. It may be early, but must not be late. Zero means
+		// never.
 		next := nextSweep(t, m.s, name)
 		for _, row := range want {
-			if row.Wake.IsZero() { // it has no timer, and so needs no sweep
+			if row.Wake.IsZero() { // the case has no timer
 				continue
 			}
-			isTooLate := next.After(row.Wake) && next.After(row.At) // a commit sets no bound before its own time
+			isTooLate := next.After(row.Wake) && next.After(row.At) // a timer is never due before the case's last entry
 			if next.IsZero() || isTooLate {
 				t.Fatalf("next bound %v, after the wake %v of %s", next, row.Wake, row.Case)
 			}

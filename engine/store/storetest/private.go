@@ -54,7 +54,7 @@ var privateChecks = []Check{
 		left("d1")
 		left("d2", name)
 		same(t, "journal after erasure", journal(t, s, "d1", id(1)), entries)
-		wantKind(t, commit(t, s, a)[0], store.Replayed) // a replay brings nothing back
+		wantKind(t, commit(t, s, a)[0], store.Replayed) // repeating the command must not restore erased values
 		left("d1")
 	}},
 	{Name: "a change that did not win leaves no private value", Run: func(t testing.TB, s store.Store) {
@@ -141,7 +141,7 @@ var privateChecks = []Check{
 		found("d1", "", 9)
 		found("nowhere", "nguyen", 9)
 
-		// The limit counts cases, and not the values that match.
+		// The limit counts cases, not matching values.
 		many := change("d1", id(6), 0, 1, cmd(6))
 		for i := range 9 {
 			value := store.PrivateValue{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen a")}
@@ -150,7 +150,7 @@ var privateChecks = []Check{
 		win(t, s, many)
 		found("d1", "nguyen", 2, id(6), id(2))
 
-		// The search values of a later entry outlast an erasure.
+		// An erasure must keep the search values of entries after the given sequence number.
 		_, err := s.Erase(ctx, "d1", id(6), 0)
 		ok(t, err)
 		found("d1", "nguyen", 1, id(6))
@@ -199,7 +199,8 @@ var privateChecks = []Check{
 	}},
 }
 
-// sampleDefinition returns a definition whose two hashes are made from the words rules and texts.
+// sampleDefinition returns a procedure definition for tests. Its RulesHash and TextsHash are derived from the rules and
+// texts parameters, which can be any strings.
 func sampleDefinition(name, version, rules, texts, source string) store.Definition {
 	return store.Definition{
 		Procedure: name,
@@ -269,7 +270,8 @@ var definitionChecks = []Check{
 	}},
 }
 
-// RunAttachments checks the contract of [store.Attachments]. attachments must be empty.
+// RunAttachments tests that an implementation of [store.Attachments], the storage for uploaded files, behaves as that
+// interface documents. The storage must be empty at the start.
 func RunAttachments(t *testing.T, attachments store.Attachments) {
 	scan := strings.Repeat("a1", 32)
 	large := strings.Repeat("b2", 32)
@@ -287,7 +289,8 @@ func RunAttachments(t *testing.T, attachments store.Attachments) {
 	wantUnattached(t, attachments, soon, scan, large)
 	wantUnattached(t, attachments, soon.Add(-time.Hour))
 
-	// A download looks at the beginning, and may then ask for any range.
+	// Seeking must work in both directions, because a download reads the start of a file and may then ask for any
+	// range.
 	file, err := attachments.Open(ctx, large)
 	ok(t, err)
 	for _, offset := range []int64{0, 1<<20 - 4, 0, 1 << 19} {
@@ -309,7 +312,7 @@ func RunAttachments(t *testing.T, attachments store.Attachments) {
 	wantUnattached(t, attachments, soon, large)
 	wantError(t, attachments.Attach(ctx, absent), store.ErrNotFound)
 
-	// Neither an upload that breaks off nor one whose name is a path leaves a file.
+	// An interrupted upload must leave no file. Neither must an upload whose name is a path.
 	torn := errors.New("the line was cut")
 	err = attachments.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := io.WriteString(w, "half")
@@ -332,7 +335,7 @@ func RunAttachments(t *testing.T, attachments store.Attachments) {
 	wantUnattached(t, attachments, soon)
 }
 
-// putAttachment stores a text under a name.
+// putAttachment stores an uploaded file with the given name and text, and fails the test on an error.
 func putAttachment(t *testing.T, attachments store.Attachments, name, text string) {
 	t.Helper()
 	ok(t, attachments.Put(ctx, func(w io.Writer) (string, error) {
@@ -341,7 +344,8 @@ func putAttachment(t *testing.T, attachments store.Attachments, name, text strin
 	}))
 }
 
-// wantAttachment fails unless a file has the text, is attached or not as given, and was stored within the last minute.
+// wantAttachment fails the test unless the named file contains text, has Attached equal to isAttached, and was stored
+// within the last minute.
 func wantAttachment(t *testing.T, attachments store.Attachments, name, text string, isAttached bool) {
 	t.Helper()
 	got, err := attachments.Open(ctx, name)
@@ -357,7 +361,8 @@ func wantAttachment(t *testing.T, attachments store.Attachments, name, text stri
 	}
 }
 
-// wantUnattached fails unless exactly the named files were stored before a time and are not attached.
+// wantUnattached fails the test unless attachments.Unattached returns exactly the names in want. These are the files
+// that were stored before the given time and that no case refers to.
 func wantUnattached(t *testing.T, attachments store.Attachments, before time.Time, want ...string) {
 	t.Helper()
 	got, err := attachments.Unattached(ctx, before)

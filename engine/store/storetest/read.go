@@ -169,7 +169,8 @@ var listChecks = []Check{
 	{Name: "cases are listed by id, page by page, filtered", Run: checkList},
 }
 
-// checkList compares each filter of List, at several page sizes, with the rows that were written.
+// checkList checks that List returns the right cases for each status filter, at several page sizes. It also checks an
+// unknown district and a query without a limit.
 func checkList(t testing.TB, db store.Store) {
 	enrol(t, db, "d1", "d2")
 	var rows []store.Row
@@ -210,7 +211,8 @@ func checkList(t testing.TB, db store.Store) {
 	wantError(t, err, store.ErrInvalid)
 }
 
-// listAllPages reads the rows that match a query, page by page. name identifies the query in a failure.
+// listAllPages returns all rows that match the query, by calling s.List page by page. The name parameter identifies the
+// query in failure messages.
 func listAllPages(t testing.TB, s store.Store, name string, query store.Query) []store.Row {
 	t.Helper()
 	var all []store.Row
@@ -290,12 +292,12 @@ var dueChecks = []Check{
 		setWake(t, s, "d1", 1, 1, hour(20)) // later
 		wantDue(t, s, hour(15))
 		wantDue(t, s, hour(20), 1)
-		setWake(t, s, "d1", 1, 2, hour(12)) // nearer
+		setWake(t, s, "d1", 1, 2, hour(12)) // earlier
 		wantDue(t, s, hour(11))
 		wantDue(t, s, hour(12), 1)
-		setWake(t, s, "d1", 1, 3, time.Time{}) // none
+		setWake(t, s, "d1", 1, 3, time.Time{}) // no timer
 		wantDue(t, s, hour(99))
-		setWake(t, s, "d1", 1, 4, hour(40)) // again
+		setWake(t, s, "d1", 1, 4, hour(40)) // a new timer
 		wantDue(t, s, hour(39))
 		wantDue(t, s, hour(40), 1)
 	}},
@@ -307,7 +309,7 @@ var dueChecks = []Check{
 		due, _, _, err := s.Due(ctx, "d1", store.PageKey{At: hour(20), Case: id(999)}, hour(45), 100)
 		ok(t, err)
 		same(t, "due", ids(due), []uuid.UUID{id(2), id(3)})
-		fired := change("d1", id(0), 1, 11, uuid.Nil) // its last entry at hour 12, past the wake it had
+		fired := change("d1", id(0), 1, 11, uuid.Nil) // its last entry is at hour 12, after its former wake time
 		fired.Row.Wake = hour(50)
 		win(t, s, fired)
 		due, _, _, err = s.Due(ctx, "d1", store.PageKey{At: hour(40), Case: id(999)}, hour(50), 100)
@@ -318,13 +320,13 @@ var dueChecks = []Check{
 		enrol(t, s, "d1")
 		next := func(want time.Time) {
 			t.Helper()
-			for range 10 { // a stale bound is corrected by sweeping at it
+			for range 10 { // calling Due at an outdated bound corrects the bound
 				at := nextSweep(t, s, "d1")
 				if at.Equal(want) {
 					return
 				}
 
-				// A zero bound means never. If want is zero, at is not, and so comes too early.
+				// A zero bound means never. If want is zero, any other bound is merely early.
 				isTooLate := !want.IsZero() && (at.IsZero() || at.After(want))
 				if isTooLate {
 					t.Fatalf("next bound %v, want at or before %v", at, want)
@@ -354,7 +356,8 @@ var dueChecks = []Check{
 	}},
 }
 
-// nextSweep returns the next sweep bound of a district, or zero if there is no such district.
+// nextSweep returns the district's NextSweep, the time at which the engine should next look for due timers. It returns
+// zero for an unknown district.
 func nextSweep(t testing.TB, s store.Store, district string) time.Time {
 	t.Helper()
 	heads, err := s.Districts(ctx, district)
@@ -365,7 +368,8 @@ func nextSweep(t testing.TB, s store.Store, district string) time.Time {
 	return heads[0].NextSweep
 }
 
-// setWake commits one entry on case n and sets its wake time.
+// setWake commits one entry to the sample case id(n), and sets the time at which the case's next timer fires. The
+// expect parameter is the case's current sequence number, or 0 to open the case.
 func setWake(t testing.TB, s store.Store, district string, n int, expect int64, at time.Time) {
 	t.Helper()
 	c := change(district, id(n), expect, 1, uuid.Nil)
@@ -373,8 +377,9 @@ func setWake(t testing.TB, s store.Store, district string, n int, expect int64, 
 	win(t, s, c)
 }
 
-// wantDue fails unless exactly these cases of d1 are due at now, with their current rows, at any
-// page size.
+// wantDue fails the test unless exactly the given cases of district "d1" have a timer due at the given time. Each
+// number n stands for the case id(n). It tries several page sizes, and also checks that Due returns each case's current
+// row.
 func wantDue(t testing.TB, s store.Store, now time.Time, cases ...int) {
 	t.Helper()
 	var want []uuid.UUID
@@ -394,7 +399,8 @@ func wantDue(t testing.TB, s store.Store, now time.Time, cases ...int) {
 	}
 }
 
-// sweep reads all due cases, page by page.
+// sweep returns the rows of all cases that have a timer due at the given time. It calls s.Due page by page, with limit
+// as the page size.
 func sweep(t testing.TB, s store.Store, district string, now time.Time, limit int) []store.Row {
 	t.Helper()
 	var all []store.Row
@@ -419,7 +425,7 @@ func sweep(t testing.TB, s store.Store, district string, now time.Time, limit in
 	}
 }
 
-// ids returns the cases of rows, sorted.
+// ids returns the case ids of the rows, in ascending order.
 func ids(due []store.Row) []uuid.UUID {
 	var all []uuid.UUID
 	for _, w := range due {

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// checkReopen fills a store, reopens it, and reads everything back.
+// checkReopen checks that a store is durable. It writes several kinds of data, closes and reopens the store, and reads
+// the data back. The store must have a virtual clock.
 func checkReopen(t *testing.T, db store.Store, reopen func(testing.TB, store.Store) store.Store) {
 	ok(t, db.Append(ctx, "d1", 0, []store.ConfigLogRecord{record(1, start)}))
 	first := change("d1", id(1), 0, 2, cmd(1))
@@ -59,7 +60,7 @@ func checkReopen(t *testing.T, db store.Store, reopen func(testing.TB, store.Sto
 		t.Errorf("clock %v (virtual %v), want %v", now, virtual, hour(5))
 	}
 
-	// The lease, the wake time and the command id are still in force, and the log goes on where it ended.
+	// The lease, the timer and the command id must still be in force, and the log must continue where it ended.
 	_, err = db.Lease(ctx, "d1", id(2), time.Hour)
 	wantError(t, err, store.ErrFenced)
 	wantDue(t, db, hour(9), 1)
@@ -71,8 +72,8 @@ func checkReopen(t *testing.T, db store.Store, reopen func(testing.TB, store.Sto
 	}
 }
 
-// checkCorrupt damages the second of three entries. Reading the journal and reading the log must each fail with an
-// error that names that entry.
+// checkCorrupt checks that a store reports a corrupt journal entry. It damages the second of three entries, using the
+// function from Capabilities.Corrupt. Both Journal and Log must then fail with an error that identifies the entry.
 func checkCorrupt(t *testing.T, s store.Store, damage func(testing.TB, store.Store, string, int64)) {
 	enrol(t, s, "d1")
 	win(t, s, change("d1", id(1), 0, 3, cmd(1)))

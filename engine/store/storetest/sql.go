@@ -15,11 +15,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Upgrade checks that an empty SQL store stops writing when a newer release migrates its database. It calls migrate
-// while old is committing. That must migrate the database, and return it as the newer release opens it.
+// Upgrade checks that a running SQL store stops writing once a newer release has migrated its database. Every commit
+// that the store acknowledged must survive the migration.
 //
-// Each commit that old has acknowledged must be stored, and each later write must fail with an error that contains
-// the text refusal.
+// The given store plays the old release, and must be empty. While it is committing, Upgrade calls the migrate function,
+// which must migrate the database and return the newer release's store. Every later write to the old store must fail,
+// and the error must contain the refusal text.
 func Upgrade(t *testing.T, old store.Store, migrate func() store.Store, refusal string) {
 	t.Helper()
 	enrol(t, old, "d1")
@@ -46,8 +47,9 @@ func Upgrade(t *testing.T, old store.Store, migrate func() store.Store, refusal 
 	}
 }
 
-// commitUntil adds one entry after another to the case of [Upgrade], until stop is closed or a commit fails. It returns
-// the length of the journal, as acknowledged.
+// commitUntil keeps a store busy during the migration in [Upgrade]. It adds one entry after another to a case that
+// already has one entry, until stop is closed or a commit fails. It returns the sequence number of the last
+// acknowledged entry.
 func commitUntil(s store.Store, stop <-chan struct{}) (seq int64) {
 	for seq = 1; ; seq++ {
 		select {
@@ -62,7 +64,7 @@ func commitUntil(s store.Store, stop <-chan struct{}) (seq int64) {
 	}
 }
 
-// tryCommit returns an error unless a change wins.
+// tryCommit commits one change, and returns an error unless the outcome is [store.Won].
 func tryCommit(s store.Store, c store.Change) error {
 	outcomes, err := s.Commit(ctx, []store.Change{c})
 	if err != nil {
@@ -74,7 +76,8 @@ func tryCommit(s store.Store, c store.Change) error {
 	return nil
 }
 
-// tryWrites commits a change, makes several other kinds of write in its district, and returns the result of each.
+// tryWrites commits c and attempts several other kinds of write, so that [Upgrade] can check whether a store still
+// accepts writes. It returns the error of each write, keyed by a description. The error is nil if the write succeeded.
 func tryWrites(s store.Store, c store.Change) map[string]error {
 	_, leaseErr := s.Lease(ctx, "d1", id(2), time.Minute)
 	return map[string]error{
@@ -89,9 +92,11 @@ func tryWrites(s store.Store, c store.Change) map[string]error {
 	}
 }
 
-// Statements returns the SQL statements of a store by name, with white space collapsed. They are the constants and
-// variables in the given Go files whose names begin with "sql", in upper or lower case. A statement may be
-// concatenated from other constants of those files.
+// Statements extracts the SQL statements from the Go source files of a store implementation, so that a test can check
+// every statement. It returns the statements keyed by Go identifier, with white space collapsed.
+//
+// A statement is a constant or variable whose name begins with "sql", in upper or lower case. Its value may be
+// concatenated from other constants in the given files.
 func Statements(t *testing.T, files ...string) map[string]string {
 	t.Helper()
 	constants := map[string]ast.Expr{}
@@ -100,7 +105,7 @@ func Statements(t *testing.T, files ...string) map[string]string {
 		ok(t, err)
 
 		for node := range ast.Preorder(file) {
-			// This matches a variable as well as a constant. One that is declared without a value has no text to read.
+			// A ValueSpec declares a variable or a constant. Skip declarations that have no value.
 			spec, isValue := node.(*ast.ValueSpec)
 			if isValue && len(spec.Values) > 0 {
 				constants[spec.Names[0].Name] = spec.Values[0]
@@ -115,15 +120,16 @@ func Statements(t *testing.T, files ...string) map[string]string {
 		}
 	}
 
-	// A test that checks each statement would pass unnoticed if most of them were not found.
+	// Fail if suspiciously few statements were found, because the calling test would otherwise pass without checking
+	// them.
 	if len(statements) < 30 {
 		t.Fatalf("only %d statements found in %v", len(statements), files)
 	}
 	return statements
 }
 
-// concatenate returns the value of an expression that joins string literals and the given constants. It fails on
-// anything else, because a test would otherwise check a statement with a part missing.
+// concatenate evaluates a Go expression that builds an SQL statement from string literals and named constants. It fails
+// the test on any other expression, because the statement would otherwise be checked with a part missing.
 func concatenate(t *testing.T, expr ast.Expr, constants map[string]ast.Expr) string {
 	t.Helper()
 	switch expr := expr.(type) {
@@ -133,7 +139,7 @@ func concatenate(t *testing.T, expr ast.Expr, constants map[string]ast.Expr) str
 		return text
 	case *ast.BinaryExpr:
 		return concatenate(t, expr.X, constants) + concatenate(t, expr.Y, constants)
-	case *ast.SelectorExpr: // a constant of another package, whose file is among those given; the map has its bare name
+	case *ast.SelectorExpr: // a constant from another package, which the map holds under its unqualified name
 		return concatenate(t, expr.Sel, constants)
 	case *ast.Ident:
 		if value, isKnown := constants[expr.Name]; isKnown {
@@ -145,9 +151,11 @@ func concatenate(t *testing.T, expr ast.Expr, constants map[string]ast.Expr) str
 	return ""
 }
 
-// DamageIsContained writes two cases to an empty SQL store, and lets damage alter a row of one. Load and Districts must
-// go on working, and the district's head (its [store.District]) must still show the pending work of the other case. It
-// returns the damaged case as it is loaded.
+// DamageIsContained checks that a corrupt database row of one case does not affect other cases. It writes two cases to
+// an empty SQL store, and calls damage to corrupt a row of the first case. Load and Districts must still succeed, and
+// the [store.District] must still show the second case's pending background work.
+//
+// It returns the damaged case as Load reports it, for further checks by the caller.
 func DamageIsContained(t *testing.T, s store.Store, damage func(id uuid.UUID)) store.Loaded {
 	t.Helper()
 	enrol(t, s, "d1", "d2")
@@ -168,7 +176,7 @@ func DamageIsContained(t *testing.T, s store.Store, damage func(id uuid.UUID)) s
 	heads, err := s.Districts(ctx)
 	ok(t, err)
 	wantHeads(t, s, heads...)
-	// The first head is that of d1. At hour 20 the undamaged case has a timer that is due and a summary to refresh.
+	// heads[0] is district d1. At hour 20, the undamaged case has a due timer and a summary to refresh.
 	if !heads[0].MayHaveDue(hour(20)) || !heads[0].HasOutdated(1, hour(20)) {
 		t.Errorf("the head hides the work of the other case: %+v", heads[0])
 	}

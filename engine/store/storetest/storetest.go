@@ -1,11 +1,14 @@
-// Package storetest has the conformance suite for the ports of package store, and [Faulty], a store
-// that fails on purpose. It is for tests only. An adapter runs the suite like this:
+// Package storetest tests implementations of [store.Store]. Each database adapter calls [Run] from its own tests:
 //
-//	func TestFaultyStoreWithoutFaultPassesStoreSuite(t *testing.T) {
+//	func TestStore(t *testing.T) {
 //		storetest.Run(t, open, storetest.Capabilities{Reopen: reopen})
 //	}
 //
-// A check that only some stores can pass depends on [Capabilities], never on which store it is.
+// Checks that only some stores can pass are enabled through [Capabilities]. No check depends on which adapter it is
+// testing.
+//
+// The package also provides [Faulty], which wraps a store and injects failures, for testing code that calls a store.
+// Use this package only in tests.
 //
 // The API of this package may change in any release.
 package storetest
@@ -31,38 +34,38 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Open returns an empty store for one check, with a virtual clock if requested. The suite closes
-// it.
+// Open is a function that an adapter passes to [Run] to create an empty store for each check. If virtual is true, the
+// store must have a virtual (simulated) clock. Run closes the store.
 type Open func(t testing.TB, virtual bool) store.Store
 
-// Capabilities enables the optional checks. The zero value enables none.
+// Capabilities holds optional functions that let [Run] do things outside the store interface, such as reopening the
+// database. If a function is nil, Run skips the checks that need it.
 type Capabilities struct {
-	// Reopen closes a store and opens its database again. It is nil for a store that is not
-	// durable.
+	// Reopen closes s and opens the same database again. Leave it nil for a store that is not durable.
 	Reopen func(t testing.TB, s store.Store) store.Store
-	// Corrupt damages an entry's row, bypassing the store. Reading the entry must then fail with
-	// ErrCorrupt. It is nil if the rows cannot be reached.
+	// Corrupt writes directly to the database to damage the entry at the given position of a district's log. Reading
+	// that entry must then fail with ErrCorrupt. Leave it nil if the test cannot access the stored rows.
 	Corrupt func(t testing.TB, s store.Store, district string, position int64)
 }
 
-// Check tests one guarantee of the ports.
+// Check is one conformance test, which verifies one guarantee of [store.Store].
 type Check struct {
-	// Name reads as a sentence.
+	// Name states the guarantee as a sentence, and is used as the name of the subtest.
 	Name string
-	// Virtual asks for a store with a virtual clock.
+	// Virtual means that the check needs a store with a virtual (simulated) clock.
 	Virtual bool
-	// Random marks a property test, which may write failing cases to testdata.
+	// Random means that the check is a property test, which may save failing inputs in testdata.
 	Random bool
-	// Run fails t unless s meets the guarantee.
+	// Run fails t unless s meets the guarantee. The store must be empty.
 	Run func(t testing.TB, s store.Store)
 }
 
-// Failures runs the check without failing t, and returns the failures it reported.
-// Tests use it to show that the suite catches a store with a planted bug.
+// Failures runs the check and returns its failure messages, without failing t. Tests use it to show that the checks
+// catch a store with a deliberate bug.
 func (c Check) Failures(t testing.TB, s store.Store) []string {
 	r := &recorder{TB: t}
 
-	// The check runs in a goroutine of its own, because a fatal failure ends the goroutine.
+	// Run the check in its own goroutine, because a fatal failure ends the goroutine.
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -75,7 +78,7 @@ func (c Check) Failures(t testing.TB, s store.Store) []string {
 	return r.failures
 }
 
-// recorder is a test that records its failures instead of reporting them.
+// recorder is a testing.TB that collects failure messages instead of failing the test. [Check.Failures] uses it.
 type recorder struct {
 	testing.TB
 	mu       sync.Mutex
@@ -103,7 +106,7 @@ func (r *recorder) Error(args ...any) { r.Errorf("%s", fmt.Sprint(args...)) }
 func (r *recorder) Fatal(args ...any) { r.Fatalf("%s", fmt.Sprint(args...)) }
 func (r *recorder) FailNow()          { r.Fatalf("failed") }
 
-// Checks returns the checks that need no capability.
+// Checks returns the conformance tests that every store must pass. It excludes the tests that need [Capabilities].
 func Checks() []Check {
 	return slices.Concat(
 		commitChecks, replayChecks, batchChecks, readChecks, listChecks, configLogChecks, dueChecks, logChecks,
@@ -112,10 +115,11 @@ func Checks() []Check {
 	)
 }
 
-// Races returns the checks with concurrent callers.
+// Races returns the subset of [Checks] that looks for race conditions between concurrent callers.
 func Races() []Check { return raceChecks }
 
-// Run runs each of [Checks] against its own store from open, and then the further checks that can makes possible.
+// Run tests that an implementation of [store.Store] is correct. It runs each of [Checks] as a subtest, and calls the
+// [Open] function to get an empty store for each. It then runs the further checks that the given [Capabilities] enable.
 func Run(t *testing.T, open Open, can Capabilities) {
 	for _, c := range Checks() {
 		t.Run(c.Name, func(t *testing.T) {
@@ -127,8 +131,8 @@ func Run(t *testing.T, open Open, can Capabilities) {
 
 	if can.Reopen != nil {
 		t.Run("what was acknowledged is there after reopening", func(t *testing.T) {
-			// The clock is virtual because checkReopen advances it. Reopen replaces this store, and checkReopen closes
-			// the new one.
+			// Use a virtual clock, because checkReopen advances it. No cleanup is needed here: Reopen closes this
+			// store, and checkReopen closes the new store.
 			checkReopen(t, open(t, true), can.Reopen)
 		})
 	}
@@ -182,33 +186,35 @@ var clockChecks = []Check{
 	}},
 }
 
-// start is the instant of the first register record of every district here.
+// start is the time at which the test districts are created.
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// hour returns the instant n hours after start, which [change] gives to a case whose last entry is n.
+// hour returns the time n hours after start. [change] uses hour(n) as the time of a case's entry number n.
 func hour(n int64) time.Time { return start.Add(time.Duration(n) * time.Hour) }
 
 var ctx = context.Background()
 
-// id returns a case id that sorts by n.
+// id returns a fixed case id for use in tests, a different one for each n. The ids sort in the same order as their
+// numbers.
 func id(n int) uuid.UUID {
 	var u uuid.UUID
 	copy(u[:], fmt.Sprintf("case%012d", n))
 	return u
 }
 
-// cmd returns a command id.
+// cmd returns the id of test command number n.
 func cmd(n int) uuid.UUID {
 	var u uuid.UUID
 	copy(u[:], fmt.Sprintf("cmnd%012d", n))
 	return u
 }
 
-// change returns a change with k entries for a case at seq expect, in a district with one register
-// record. The last entry carries the command id, if there is one.
+// change returns a valid sample change that adds k entries to a case. The expect parameter is the case's current
+// sequence number, or 0 to open the case. The last entry carries the command id, which may be uuid.Nil. The change
+// assumes that the district's configuration log has only the one record that [enrol] writes.
 func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID) store.Change {
 	ch := store.Change{Expect: expect, ConfigLog: 1}
-	if expect > 0 { // an opening has no previous entry, so its Since must be zero
+	if expect > 0 { // a new case has no previous entry, so its Since must be zero
 		ch.Since = hour(expect)
 	}
 
@@ -226,19 +232,19 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 	return ch
 }
 
-// checkpoint gives an entry unique bytes and their hash.
+// checkpoint sets e.Bytes and e.Hash to dummy content that is unique to the entry.
 func checkpoint(e *store.Record, district string, c uuid.UUID) {
 	e.Bytes = []byte(fmt.Sprintf("%s\x00%s\x00%d\x00%s", district, c, e.Seq, e.Command))
 	e.Hash = sha256.Sum256(e.Bytes)
 }
 
-// record returns a register record.
+// record returns a dummy configuration log record with the given position and time.
 func record(position int64, at time.Time) store.ConfigLogRecord {
 	b := []byte(fmt.Sprintf("record %d", position))
 	return store.ConfigLogRecord{Position: position, At: at, Kind: "unit", Bytes: b, Hash: sha256.Sum256(b)}
 }
 
-// enrol gives districts their first register record, at start.
+// enrol creates the named districts, by appending a first record to each district's configuration log.
 func enrol(t testing.TB, s store.Store, districts ...string) {
 	t.Helper()
 	for _, d := range districts {
@@ -246,7 +252,8 @@ func enrol(t testing.TB, s store.Store, districts ...string) {
 	}
 }
 
-// commit commits changes and returns their outcomes.
+// commit calls s.Commit and returns the outcomes. It fails the test on an error, or unless there is one outcome per
+// change.
 func commit(t testing.TB, s store.Store, changes ...store.Change) []store.Outcome {
 	t.Helper()
 	out, err := s.Commit(ctx, changes)
@@ -257,7 +264,8 @@ func commit(t testing.TB, s store.Store, changes ...store.Change) []store.Outcom
 	return out
 }
 
-// win commits changes and fails the test unless all win.
+// win commits the changes and returns their outcomes. It fails the test unless every outcome is [store.Won] and has the
+// expected sequence number.
 func win(t testing.TB, s store.Store, changes ...store.Change) []store.Outcome {
 	t.Helper()
 	out := commit(t, s, changes...)
@@ -270,7 +278,7 @@ func win(t testing.TB, s store.Store, changes ...store.Change) []store.Outcome {
 	return out
 }
 
-// wantKind fails unless the outcome is of that kind.
+// wantKind fails the test unless o.Kind equals want. It also checks that o.Err is set exactly when the kind is Failed.
 func wantKind(t testing.TB, o store.Outcome, want store.OutcomeKind) {
 	t.Helper()
 	if o.Kind != want {
@@ -281,7 +289,8 @@ func wantKind(t testing.TB, o store.Outcome, want store.OutcomeKind) {
 	}
 }
 
-// asStored returns the change's entries as a store returns them, the first at position first.
+// asStored returns the entries of a change as a store should return them after the commit, with Case and Position
+// filled in. The entries get consecutive log positions, starting at the given one.
 func asStored(c *store.Change, first int64) []store.Record {
 	var all []store.Record
 	for i, entry := range c.Entries {
@@ -298,7 +307,7 @@ func journal(t testing.TB, s store.Store, district string, c uuid.UUID) []store.
 	return collect(t, s.Journal(ctx, district, c, 0))
 }
 
-// collect reads a stream to its end.
+// collect returns all values from an iterator, and fails the test on an error.
 func collect[T any](t testing.TB, stream iter.Seq2[T, error]) []T {
 	t.Helper()
 	var all []T
@@ -309,7 +318,8 @@ func collect[T any](t testing.TB, stream iter.Seq2[T, error]) []T {
 	return all
 }
 
-// same fails unless two values are equal. Nil equals empty.
+// same fails the test unless got and want are deeply equal. A nil slice or map equals an empty one. The string argument
+// labels the failure message.
 func same[T any](t testing.TB, what string, got, want T) {
 	t.Helper()
 	if reflect.DeepEqual(got, want) { // much faster than cmp.Diff
@@ -327,7 +337,6 @@ func ok(t testing.TB, err error) {
 	}
 }
 
-// wantError fails unless err is the sentinel.
 func wantError(t testing.TB, err, sentinel error) {
 	t.Helper()
 	if !errors.Is(err, sentinel) {
@@ -335,7 +344,7 @@ func wantError(t testing.TB, err, sentinel error) {
 	}
 }
 
-// fullHex returns 64 hex digits made from a word.
+// fullHex returns the SHA-256 hash of word, as 64 hex digits.
 func fullHex(word string) string {
 	h := sha256.Sum256([]byte(word))
 	return hex.EncodeToString(h[:])

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// summary returns the summary of case c at seq.
+// summary returns a sample summary of an open case with the id that id(c) returns. It reflects the journal up to the
+// given sequence number.
 //
 //i18n:keep sample
 func summary(c int, seq int64) store.Summary {
@@ -26,7 +27,7 @@ func summary(c int, seq int64) store.Summary {
 	}
 }
 
-// paged reads the summaries that match, page by page.
+// paged returns all summaries that match q, by calling s.Summaries with pages of q.Limit rows.
 func paged(t testing.TB, s store.Store, q store.SummaryQuery) (all []store.Summary) {
 	t.Helper()
 	for {
@@ -42,7 +43,8 @@ func paged(t testing.TB, s store.Store, q store.SummaryQuery) (all []store.Summa
 	}
 }
 
-// endSummary makes a summary that of an ended case, which has no holder and no due date.
+// endSummary modifies row to describe a case that has ended with the given outcome. It clears the assignee and the due
+// dates, because a store refuses an ended case that has them.
 func endSummary(row *store.Summary, outcome string) {
 	row.Outcome = outcome
 	row.Unit = ""
@@ -51,7 +53,8 @@ func endSummary(row *store.Summary, outcome string) {
 	row.Late = time.Time{}
 }
 
-// inEveryOrder returns a query of district d1 in each order and direction. The two page sizes alternate.
+// inEveryOrder returns six copies of the query for district "d1": one for each sort order, ascending and descending.
+// The copies alternate between the two given page sizes.
 func inEveryOrder(query store.SummaryQuery, small, large int) []store.SummaryQuery {
 	var queries []store.SummaryQuery
 	for n, limit := range []int{small, large, small, large, small, large} {
@@ -64,7 +67,7 @@ func inEveryOrder(query store.SummaryQuery, small, large int) []store.SummaryQue
 	return queries
 }
 
-// sortSummaries puts rows in the order that a query asks for.
+// sortSummaries sorts rows in place into the order in which a store must return them for the query.
 func sortSummaries(rows []store.Summary, query store.SummaryQuery) {
 	slices.SortFunc(rows, func(a, b store.Summary) int { return a.PageKey(query.Order).Compare(b.PageKey(query.Order)) })
 	if query.Descending {
@@ -82,8 +85,9 @@ var summaryChecks = []Check{
 	{Name: "summaries of an earlier edition, or past their refresh time, are outdated", Run: checkOutdated},
 }
 
-// checkSummarise checks that summaries and their reader's cursor are stored together, and that a summary does not
-// replace one with a greater Seq.
+// checkSummarise checks that Summarise writes case summaries, and atomically moves the cursor that records how much of
+// the log has been summarised. It also checks that an older summary (one with a lower Seq) does not replace a newer
+// one.
 func checkSummarise(t testing.TB, db store.Store) {
 	wantStored := func(want ...store.Summary) {
 		t.Helper()
@@ -105,8 +109,8 @@ func checkSummarise(t testing.TB, db store.Store) {
 	ok(t, err)
 	same(t, "asked", asked, map[uuid.UUID]string{first.Case: first.AwaitsAnswerFrom})
 
-	// A refused call must store neither rows nor cursor. The faults are a cursor that is not at from, an unknown
-	// district, a cursor that would go back, and a case that is given twice.
+	// A refused call must store neither the rows nor the cursor. The calls below have a wrong current position, an
+	// unknown district, a cursor that would move backwards, and a duplicate case.
 	later := summary(2, 4)
 	later.Opened = hour(1)
 	wantError(t, db.Summarise(ctx, "d1", "summary", 0, 9, []store.Summary{later}), store.ErrConflict)
@@ -122,11 +126,13 @@ func checkSummarise(t testing.TB, db store.Store) {
 	wantStored(first, later)
 
 	first.State = "sign"
-	ok(t, db.Summarise(ctx, "d1", "", 5, 5, []store.Summary{first})) // the same entry, recomputed
+	// a recomputed summary with the same Seq replaces the stored summary
+	ok(t, db.Summarise(ctx, "d1", "", 5, 5, []store.Summary{first}))
 	wantStored(first, later)
 }
 
-// checkSummaryQueries runs each of summaryFilters in every order, and then counts the same rows.
+// checkSummaryQueries checks that Summaries filters, sorts and pages correctly, by running each query in summaryFilters
+// in every sort order. It then checks that Count groups the same rows correctly.
 func checkSummaryQueries(t testing.TB, db store.Store) {
 	enrol(t, db, "d1", "d2")
 	var rows []store.Summary
@@ -161,15 +167,16 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 	_, err := db.Summaries(ctx, store.SummaryQuery{District: "d1"}) // a query needs a limit
 	wantError(t, err, store.ErrInvalid)
 
-	// Every grouping separates the open cases from the granted ones. The rows have one month, one value of Found and
-	// two procedures. The open ones are also in two units, which gives the last grouping 2*2 + 2 groups.
+	// Every grouping separates open cases from granted cases. The rows have one month, one value of Found and two
+	// procedures. The open cases are also in two units, which gives the last grouping 2*2 + 2 groups.
 	wantGroups(t, db, store.Grouping{Found: true}, 2)
 	wantGroups(t, db, store.Grouping{Procedure: true}, 4)
 	wantGroups(t, db, store.Grouping{Month: true, Found: true}, 2)
 	wantGroups(t, db, store.Grouping{Procedure: true, Month: true, Unit: true}, 6)
 }
 
-// summaryFilters are queries, each with a function that selects the same rows.
+// summaryFilters lists the queries that checkSummaryQueries runs. Each keep function reports whether its query must
+// return a row.
 var summaryFilters = map[string]struct {
 	query store.SummaryQuery
 	keep  func(store.Summary) bool
@@ -222,7 +229,8 @@ var summaryFilters = map[string]struct {
 	},
 }
 
-// wantGroups fails unless the rows of checkSummaryQueries are all counted, in the given number of groups.
+// wantGroups checks the result of s.Count for the 30 case summaries that checkSummaryQueries stores. It fails the test
+// unless all 30 are counted, 8 are late, and the grouping produces the expected number of groups.
 func wantGroups(t testing.TB, s store.Store, by store.Grouping, groups int) {
 	t.Helper()
 	all, err := s.Count(ctx, []string{"d1"}, hour(20), by)
@@ -250,8 +258,9 @@ func wantGroups(t testing.TB, s store.Store, by store.Grouping, groups int) {
 	}
 }
 
-// checkSummarySearch runs summarySearches before and after a case with very many matching values is added. It then
-// checks that an erased value is no longer found.
+// checkSummarySearch checks that Summaries finds cases by a prefix of a name or by the end of a case number. It repeats
+// the searches after adding over 10,000 matching values, because the SQL stores then use a different query. Finally it
+// checks that an erased name is no longer found.
 func checkSummarySearch(t testing.TB, db store.Store) {
 	enrol(t, db, "d1", "d2")
 	names := []string{"nguyen van an", "nguyen thi binh", "an van nguyen", "le an"}
@@ -284,8 +293,8 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	ok(t, db.Summarise(ctx, "d2", "r", 0, 1, rows[:1]))
 	wantSearches(t, db, rows)
 
-	// The SQL stores search in another way if very many values match, at the latest above 10,000.
-	many := opening("d1", 99, "") // which has no summary yet
+	// The SQL stores use a different query when many values match. More than 10,000 matches are enough to trigger it.
+	many := opening("d1", 99, "") // this case has no summary, so it must be in no result
 	for i := range 10_001 {
 		value := store.PrivateValue{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen v")}
 		many.Private = append(many.Private, value)
@@ -301,7 +310,9 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	same(t, "after it is erased", len(paged(t, db, query)), 5)
 }
 
-// summarySearches are searches among the cases of checkSummarySearch. keep reports whether case i must be found.
+// summarySearches lists searches by name and case number, for checkSummarySearch. Each keep function reports whether
+// its query must find the i'th sample case. That test gives the cases four names and three number series in rotation,
+// hence i%4 and i%3.
 var summarySearches = []struct {
 	query store.SummaryQuery
 	keep  func(i int) bool
@@ -332,7 +343,8 @@ var summarySearches = []struct {
 	},
 }
 
-// wantSearches fails unless each of summarySearches finds its part of rows, in every order.
+// wantSearches runs each query in summarySearches in every sort order, and fails the test unless it finds the expected
+// cases. The rows are the stored summaries, and rows[i] must belong to the case id(i).
 func wantSearches(t testing.TB, s store.Store, rows []store.Summary) {
 	t.Helper()
 	for searchIndex, search := range summarySearches {
@@ -350,8 +362,8 @@ func wantSearches(t testing.TB, s store.Store, rows []store.Summary) {
 	}
 }
 
-// checkCounts writes random summaries over each other. After each write, it compares the counts of every grouping
-// with those of the stored rows.
+// checkCounts checks that the counts which a store maintains stay correct as case summaries are replaced. After each
+// random write, it compares Count for all 16 groupings with counts computed from the stored rows.
 func checkCounts(t testing.TB, s store.Store) {
 	enrol(t, s, "d1", "d2")
 	rnd := rand.New(rand.NewPCG(1, 2))
@@ -380,8 +392,8 @@ func checkCounts(t testing.TB, s store.Store) {
 	}
 }
 
-// randomSummaries returns summaries for about two thirds of twelve cases, so that a write replaces some stored rows
-// and leaves others, which must still be counted.
+// randomSummaries returns random summaries for some of twelve test cases. Each case is omitted one time in three, so
+// that a write replaces some stored summaries and leaves others unchanged.
 //
 //i18n:keep sample
 func randomSummaries(rnd *rand.Rand) []store.Summary {
@@ -402,8 +414,8 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 		if rnd.IntN(3) == 0 {
 			endSummary(&row, oneOf(rnd, "granted", "refused"))
 		}
-		// An ended case is settled, and so are some open ones, as when a result waits to be collected. Either may have
-		// been settled on time or late, so that Settled and ResolvedLate differ in the counts.
+		// Every ended case here is resolved, and so are some open cases, as when a result waits to be collected. Make
+		// only some of them late, so that Resolved and ResolvedLate differ in the counts.
 		if row.Outcome != "" || rnd.IntN(3) == 0 {
 			row.Resolved = hour(7)
 			row.ResolvedLate = rnd.IntN(2) == 0
@@ -418,7 +430,7 @@ func randomSummaries(rnd *rand.Rand) []store.Summary {
 
 func oneOf(rnd *rand.Rand, choices ...string) string { return choices[rnd.IntN(len(choices))] }
 
-// countRows computes what Count must return for rows.
+// countRows returns the counts that [store.Summaries.Count] must report for the given case summaries, keyed by group.
 func countRows(rows []store.Summary, now time.Time, by store.Grouping) map[store.Group]store.Count {
 	counts := map[store.Group]store.Count{}
 	for _, row := range rows {
@@ -427,8 +439,7 @@ func countRows(rows []store.Summary, now time.Time, by store.Grouping) map[store
 		count.Group = group
 		count.Cases++
 
-		// A row without a Late time, such as that of an ended case, is never late. LateSince is the earliest such time
-		// among the late rows of the group, and is zero until the first of them.
+		// A row with a zero Late, such as that of an ended case, is never late.
 		if !row.Late.IsZero() && row.Late.Before(now) {
 			count.Late++
 			if count.LateSince.IsZero() || row.Late.Before(count.LateSince) {
@@ -447,7 +458,8 @@ func countRows(rows []store.Summary, now time.Time, by store.Grouping) map[store
 	return counts
 }
 
-// checkOutdated checks which summaries Outdated returns, for several editions and times.
+// checkOutdated checks that Outdated finds the case summaries that must be recomputed. These are the summaries of an
+// older edition (version), and the summaries of the current edition whose RefreshAt has been reached.
 func checkOutdated(t testing.TB, db store.Store) {
 	enrol(t, db, "d1")
 	row := func(n int, edition int64, refreshAt time.Time) store.Summary {
@@ -469,8 +481,8 @@ func checkOutdated(t testing.TB, db store.Store) {
 		slices.SortFunc(got, compareIDs)
 		same(t, "outdated", got, want)
 	}
-	// Rows of a later edition are not outdated, even past their refresh time. Otherwise an older program would rewrite
-	// the rows of a newer one during an upgrade.
+	// Rows of a later edition are not outdated, even after their refresh time. Otherwise an older release would
+	// overwrite the rows of a newer release during an upgrade.
 	outdated(1, hour(99), 9)
 	outdated(2, hour(5).Add(-time.Microsecond), 9, id(1))
 	outdated(2, hour(5), 9, id(1), id(2))

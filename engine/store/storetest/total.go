@@ -8,8 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// checkTotals writes random figures over each other, also in rows that are older than the stored ones. After each write,
-// it compares the totals with the sums of the rows that must have been kept.
+// checkTotals checks that a store keeps its summed statistics correct as case summaries are replaced. It writes
+// summaries with random statistics, including outdated summaries that the store must ignore. After each write, Totals
+// must match the expected sums. The change counter (revision) of a reporting period must increase exactly when its sums
+// change.
 func checkTotals(t testing.TB, s store.Store) {
 	enrol(t, s, "d1", "d2")
 	other := summary(1, 1)
@@ -21,15 +23,16 @@ func checkTotals(t testing.TB, s store.Store) {
 		before := monthTotalsOf(t, s, "d1")
 		var page []store.Summary
 		for n := range 8 {
-			// A write leaves out about two cases in three. Their stored figures must still count, and a month may stay
-			// unchanged.
+			// Omit about two cases in three from each write. Their stored figures must still count, and some periods
+			// stay unchanged.
 			if rnd.IntN(3) > 0 {
 				continue
 			}
 
 			written := randomFigures(rnd, n)
 			page = append(page, written.row)
-			// A store keeps its row only if that has a greater Seq. An equal Seq is a recomputation, which replaces it.
+			// A store keeps its old row only if that row has a greater Seq. A recomputed row with an equal Seq replaces
+			// it.
 			if kept[n].row.Seq <= written.row.Seq {
 				kept[n] = written
 			}
@@ -53,22 +56,23 @@ func checkTotals(t testing.TB, s store.Store) {
 	same(t, "totals of an unknown district", len(all["nowhere"]), 0)
 }
 
-// figuredMonths are the months in which checkTotals writes figures.
+// figuredMonths are the reporting periods (values of Summary.CountsIn) that checkTotals uses.
 var figuredMonths = []string{"2026-03-23", "2026-03-30", "2026-04-01"}
 
-// figuredCase is a summary, and the list from which its figures were made.
+// figuredCase is a sample case summary together with its report statistics in decoded form. Tests add up those
+// statistics to get the totals that a store must return.
 type figuredCase struct {
 	row     store.Summary
 	figures []store.Figure
 }
 
-// randomFigures returns the summary of case n with some figures, or with none.
+// randomFigures returns a summary of the sample case id(n), with up to three lines of random report statistics.
 //
 //i18n:keep sample
 func randomFigures(rnd *rand.Rand, n int) figuredCase {
 	var figures []store.Figure
 	for _, step := range []string{"", "check", "ký"} {
-		// Each step is left out half of the time, so that a later write can take its figures out of the totals.
+		// Omit each step half of the time, so that a later write can remove its figures from the totals.
 		if rnd.IntN(2) == 0 {
 			continue
 		}
@@ -86,7 +90,7 @@ func randomFigures(rnd *rand.Rand, n int) figuredCase {
 	row := summary(n, rnd.Int64N(3)+1)
 	row.Procedure = oneOf(rnd, "copy", "birth")
 	row.Figures = store.FiguresOf(figures)
-	// A store refuses a summary that has a month but no figures, or figures but no month.
+	// A store refuses a summary unless Figures and CountsIn are both set or both empty.
 	row.CountsIn = ""
 	if len(figures) > 0 {
 		row.CountsIn = oneOf(rnd, figuredMonths...)
@@ -94,7 +98,8 @@ func randomFigures(rnd *rand.Rand, n int) figuredCase {
 	return figuredCase{row: row, figures: figures}
 }
 
-// sumFigures computes what Totals must return for a month.
+// sumFigures adds up the statistics of the given cases for one reporting period. The result is what
+// [store.Summaries.Totals] must return. The month parameter names the period, as in Summary.CountsIn.
 func sumFigures(cases map[int]figuredCase, month string) store.Totals {
 	totals := store.Totals{}
 	for _, c := range cases {
@@ -109,13 +114,15 @@ func sumFigures(cases map[int]figuredCase, month string) store.Totals {
 	return totals
 }
 
-// monthTotals is what a store has of a district's month.
+// monthTotals holds what a store returns for one district and reporting period. The totals are the summed statistics of
+// the cases. The revision is a counter that must increase whenever the totals change.
 type monthTotals struct {
 	totals   store.Totals
 	revision int64
 }
 
-// monthTotalsOf reads each of figuredMonths alone.
+// monthTotalsOf reads a district's summed case statistics for each reporting period in figuredMonths, and returns them
+// keyed by period. It also reads each period's revision, a counter that increases whenever the sums change.
 func monthTotalsOf(t testing.TB, s store.Store, district string) map[string]monthTotals {
 	t.Helper()
 	all := map[string]monthTotals{}
@@ -136,11 +143,12 @@ func monthTotalsOf(t testing.TB, s store.Store, district string) map[string]mont
 	return all
 }
 
-// checkMalformedFigures checks that nothing is stored which a database could not take apart again.
+// checkMalformedFigures checks that a store refuses a case summary whose statistics (Summary.Figures) are not in the
+// canonical JSON form. A database must be able to parse that JSON to update its totals.
 func checkMalformedFigures(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 	for _, figures := range []store.Figures{
-		``, // although the row has a month
+		``, // invalid because the row names a reporting period
 		`[]`,
 		`{}`,
 		`[["check","",1]]`,
